@@ -94,6 +94,7 @@ void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::u
   into->has_fallen |= next->has_fallen;
   into->unjudged_steps = std::max(into->unjudged_steps, next->unjudged_steps);
   into->work += next->work;
+  into->effort += next->effort;
   into->service_messages += next->service_messages;
   into->precision = std::max(into->precision, next->precision);
   merge(into->maelstrom, next->maelstrom);

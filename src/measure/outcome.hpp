@@ -18,6 +18,7 @@
 #include "base/ids.hpp"
 #include "base/time.hpp"
 #include "base/write.hpp"
+#include "measure/effort.hpp"
 #include "measure/finding.hpp"
 #include "measure/tally.hpp"
 
@@ -262,6 +263,9 @@ struct Programs {
 
   /// So many nodes have crashed that no cluster was left to judge. Stores do not keep it.
   bool has_fallen = false;
+
+  /// It counts this run, and all further runs that its result has needed. Stores do not keep it.
+  Effort effort = {};
 
   // What a search learns from a run: see Lesson. Stores do not keep it.
   Waits waits = {};

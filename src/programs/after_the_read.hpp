@@ -13,9 +13,8 @@ namespace hearsay::programs {
 class AfterTheRead : protected Stepper {
  protected:
   AfterTheRead(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript,
-               Tick open_until)
-      : Stepper(scenario, observer, transcript),
-        second_runs_(scenario, observer, transcript != nullptr, open_until) {}
+               RunOnce run_control)
+      : Stepper(scenario, observer, transcript), second_runs_(scenario, std::move(run_control)) {}
 
   void rest();
   void write_again();

@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "programs/checks/same_failure.hpp"
+
 namespace hearsay::programs {
 
 class AssertionFile {
@@ -28,7 +30,7 @@ class AssertionFile {
 
   /// Call this for each line of standard output. The library for Python names the file there, and adds an
   /// empty line. It does so only because Hearsay gave it the file, so these lines are not the program's.
-  bool is_named_by(std::string_view line) {
+  bool has_signature(std::string_view line) {
     const bool follows = std::exchange(was_named_, line.starts_with("Assertion output will be sent to: "));
     return was_named_ || (follows && line.empty());
   }

@@ -17,6 +17,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "programs/checks/same_failure.hpp"
 #include "programs/cluster.hpp"
 #include "programs/host/disk.hpp"
 #include "programs/host/errors.hpp"
@@ -149,7 +150,7 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   }
   for (; line; line = program.standard().take_line()) {
     steps += 1 + line->size() / kBytesOfStep;
-    if (machine.assertions.is_named_by(*line)) continue;
+    if (machine.assertions.has_signature(*line)) continue;
     options_.has_network ? tell(*line) : listener.wrote(node, *std::move(line));
   }
   if (!machine.runs) return steps;  // the listener has killed it

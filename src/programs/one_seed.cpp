@@ -72,11 +72,12 @@ class BufferedRun final : private engine::Observer, private measure::EventSink {
 
   /// Runs it again in virtual time, and notes whether that is the same. The logs then go to this folder.
   void repeat(engine::Observer& observer, const std::string& logs, bool notes) {
-    BufferedRun second(scenario_, observer, nullptr, open_until_);
+    BufferedRun second(prepare(scenario_, {Purpose::replay}), observer, nullptr, open_until_);
     second.scenario_.programs.logs = logs;
     second.scenario_.programs.keeps_journal = false;
     second.scenario_.programs.stop.reset();
     second.start(true);
+    found().effort += second.found().effort;
     if (notes && !second.outcome_.interrupted)
       found().repeats = second.outcome_.trace_digest == outcome_.trace_digest
                             ? how_it_repeats(transcript_, second.transcript_)
@@ -85,7 +86,7 @@ class BufferedRun final : private engine::Observer, private measure::EventSink {
 
   /// Runs it again in virtual time, until the user lets it go on.
   void repeat_with_stop(engine::Observer& observer, const scenario::Stop& stop) {
-    BufferedRun second(scenario_, observer, nullptr, open_until_);
+    BufferedRun second(prepare(scenario_, {Purpose::replay}), observer, nullptr, open_until_);
     second.scenario_.programs.logs.clear();
     second.scenario_.programs.stop = stop;
     second.start(true);
@@ -93,12 +94,16 @@ class BufferedRun final : private engine::Observer, private measure::EventSink {
 
   /// Completes the signatures of its findings, and tests their blame.
   void explain(engine::Observer& observer) {
-    SecondRuns(scenario_, observer, true, open_until_).add_stacks(found().findings);
+    SecondRuns stacks(scenario_, unobserved_runs(observer, true, open_until_));
+    stacks.add_stacks(found().findings);
+    stacks.report(found());
     if (scenario_.programs.haste.trusts_causes) return;
     scenario::Scenario as_patient = scenario_;
     if (const std::optional<measure::Overtime>& waited = found().waits.outlasted)
       as_patient.clients.quiet = waited->quiet;
-    SecondRuns(as_patient, observer, true, open_until_).verify_causes(found().findings);
+    SecondRuns causes(as_patient, unobserved_runs(observer, true, open_until_));
+    causes.verify_causes(observer, found().findings);
+    causes.report(found());
   }
 
   /// Tells the observer what happened.
@@ -207,10 +212,10 @@ class OneSeed {
   }
 
   /// Throws CannotRun if clients see nothing even without faults.
-  void check_description(const BufferedRun& blind) {
-    const std::string why = scenario_.faults.empty()
-                                ? blind.why_blind()
-                                : SecondRuns(scenario_, observer_, is_virtual_, kNever).why_blind();
+  void check_description(BufferedRun& blind) {
+    SecondRuns controls(scenario_, unobserved_runs(observer_, is_virtual_, kNever));
+    const std::string why = scenario_.faults.empty() ? blind.why_blind() : controls.why_blind();
+    controls.report(blind.found());
     if (!why.empty()) throw CannotRun(why);
   }
 
@@ -222,7 +227,7 @@ class OneSeed {
 
   /// In real time a quiet time is dear, so the scenario must ask for it.
   BufferedRun timed_and_quiet() {
-    scenario::Scenario plain = scenario_;
+    scenario::Scenario plain = prepare(scenario_, {Purpose::untimed});
     plain.clients.timed = false;
     if (is_virtual_) plain.programs.logs.clear();
     // The timed run has judged what faults without an end do in the long run.
@@ -239,6 +244,8 @@ class OneSeed {
     while (later.wait_for(std::chrono::milliseconds(20)) == std::future_status::timeout)
       if (observer_.interrupted()) beside_.stop();
     BufferedRun second = later.get();
+    timed.found().effort += second.found().effort;
+    second.found().effort = timed.found().effort;
     if (!second.is_whole() ||
         (second.standing() && (!timed.standing() || second.standing() < timed.standing())))
       return second;
@@ -255,7 +262,8 @@ class OneSeed {
         scenario.clients.quiet || longer <= workload::kMaelstromWaits)
       return first;
     scenario.clients.quiet = longer;
-    BufferedRun second = attempt(std::move(scenario), observer, open_until);
+    BufferedRun second = attempt(prepare(std::move(scenario), {Purpose::longer_quiet}), observer, open_until);
+    second.found().effort += first.found().effort;
     second.found().maelstrom = first.found().maelstrom;
     if (second.is_whole() && second.found().lacking == 0)
       second.found().add(

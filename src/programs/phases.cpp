@@ -13,6 +13,7 @@
 #include "programs/checks/judge.hpp"
 #include "programs/checks/wait.hpp"
 #include "programs/host/errors.hpp"
+#include "programs/purpose.hpp"
 
 namespace hearsay::programs {
 namespace {
@@ -21,7 +22,8 @@ class Phases : private AfterTheRead {
  public:
   Phases(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript,
          Tick open_until)
-      : AfterTheRead(scenario, observer, transcript, open_until),
+      : AfterTheRead(scenario, observer, transcript,
+                     unobserved_runs(observer, transcript != nullptr, open_until)),
         pace_(transport_of(scenario).pace(scenario)) {
     if (const std::optional<faults::Outage> outage = faults::outage(scenario))
       calm_since_ = std::min(outage->heals, last_);
@@ -36,7 +38,14 @@ class Phases : private AfterTheRead {
   }
 
   OneRun run() try {
-    OneRun made = run_all();
+    const Purpose purpose = scenario_.programs.purpose;
+    OneRun made = purpose == Purpose::calm_traffic   ? OneRun{.calm = measure_calm()}
+                  : purpose == Purpose::calm_writers ? OneRun{.writers = count_writers()}
+                  : purpose == Purpose::calm_writes  ? OneRun{.misses = measure_misses()}
+                                                     : run_all();
+    measure::Programs& found = made.outcome.programs.emplace(world_.found());
+    found.effort.add(name_of(purpose), found.work);
+    second_runs_.report(found);
     if (!made.why_blind.empty()) made.why_blind = world_.transport().explained(made.why_blind);
     return made;
   } catch (const CannotRun& error) {
@@ -45,27 +54,28 @@ class Phases : private AfterTheRead {
     throw CannotRun(explained);
   }
 
-  /// In place of `run`: how many nodes take a write.
-  NodeId count_writers() {
+ private:
+  /// How many nodes take a write. It returns nothing if the run is interrupted.
+  std::optional<NodeId> count_writers() {
     constexpr std::uint32_t kTries = 3;
     start();
-    if (!goes_on()) return 0;
+    if (!goes_on()) return interrupted_ ? std::nullopt : std::optional<NodeId>(0);
     world_.heal();
     world_.history().add(history::PhaseChange{now(), history::Phase::after});
     step_until(kNever, [this] { return world_.last_writes().tries() >= kTries ? 0 : kNever; });
-    return world_.last_writes().takers();
+    return interrupted_ ? std::nullopt : std::optional(world_.last_writes().takers());
   }
 
-  /// In place of `run`: which last writes do not arrive.
-  std::optional<history::CalmMisses> measure_misses(Duration wait) {
+  /// Which last writes do not arrive.
+  std::optional<history::CalmMisses> measure_misses() {
     run_phases({&Phases::start, &Phases::load, &Phases::heal, &Phases::write_once});
-    await_arrivals(wait);
+    await_arrivals(scenario_.clients.quiet.value());
     if (!goes_on()) return {};
     const history::Arrivals& arrivals = world_.history().arrivals();
     return history::CalmMisses{arrivals.misses(), arrivals.longest_delay().length()};
   }
 
-  /// In place of `run`, for a scenario without faults.
+  /// What the cluster does at rest.
   std::optional<history::Calm> measure_calm() {
     idle_ = history::Calm::kWindow;  // a write among the first greetings is a fault of its own
     world_.history().tell(usages_);
@@ -94,7 +104,6 @@ class Phases : private AfterTheRead {
     return goes_on() ? std::optional(calm) : std::nullopt;
   }
 
- private:
   struct Usages final : history::Observer {
     void observe(const history::Record& record) override {
       if (const auto* usage = std::get_if<measure::Usage>(&record)) all.push_back(*usage);
@@ -113,10 +122,9 @@ class Phases : private AfterTheRead {
     if (!world_.has_lost_a_node() && !found.busy && why_blind.empty())
       run_phases({&Phases::watch, &Phases::rest, &Phases::write_again});
     const bool has_crashed = found.count_of(checks::kCrashes) > 0;
-    world_.finish(why_broken_off(), second_runs_);
+    world_.finish(why_broken_off(), std::bind_front(&SecondRuns::without, &second_runs_));
 
     outcome.interrupted |= interrupted_ || observer_.interrupted();
-    outcome.programs = found;
     return {std::move(outcome), has_crashed ? "" : std::move(why_blind)};
   }
 
@@ -337,6 +345,17 @@ class Phases : private AfterTheRead {
   Usages usages_;
 };
 
+/// Passes on nothing but an interruption, and what the search recalls.
+class Unseen final : public engine::Observer {
+ public:
+  explicit Unseen(engine::Observer& of_run) : outer_(&of_run) {}
+  bool interrupted() override { return outer_->interrupted(); }
+  std::optional<Duration> recall(const measure::Lesson& lesson) override { return outer_->recall(lesson); }
+
+ private:
+  engine::Observer* outer_;
+};
+
 }  // namespace
 
 OneRun run_once(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript,
@@ -344,20 +363,12 @@ OneRun run_once(const scenario::Scenario& scenario, engine::Observer& observer, 
   return Phases(scenario, observer, transcript, open_until).run();
 }
 
-std::optional<history::Calm> measure_calm(const scenario::Scenario& scenario, engine::Observer& observer) {
-  Transcript unused;
-  return Phases(scenario, observer, &unused, kNever).measure_calm();
-}
-
-std::optional<history::CalmMisses> measure_misses(const scenario::Scenario& scenario,
-                                                  engine::Observer& observer, Duration wait) {
-  Transcript unused;
-  return Phases(scenario, observer, &unused, kNever).measure_misses(wait);
-}
-
-NodeId count_writers(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual) {
-  Transcript unused;
-  return Phases(scenario, observer, is_virtual ? &unused : nullptr, kNever).count_writers();
+RunOnce unobserved_runs(engine::Observer& observer, bool is_virtual, Tick open_until) {
+  return [&observer, is_virtual, open_until](const scenario::Scenario& scenario) {
+    Unseen unseen(observer);
+    Transcript unused;
+    return run_once(scenario, unseen, is_virtual ? &unused : nullptr, open_until);
+  };
 }
 
 }  // namespace hearsay::programs

@@ -4,23 +4,12 @@
 // a last read decides. Then the traffic must come to rest, and clients write again. If nodes are watched, a
 // phase ends early once all is well and no fault is to come.
 
-#include <optional>
-#include <string>
-
 #include "engine/observer.hpp"
-#include "measure/outcome.hpp"
-#include "programs/history/record.hpp"
+#include "programs/one_run.hpp"
 #include "programs/transcript.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {
-
-struct OneRun {
-  measure::Outcome outcome;
-
-  /// If no write was acknowledged, or no read showed anything: the error, should faults not be the reason.
-  std::string why_blind = {};
-};
 
 /// Runs the programs of a scenario. If `transcript` is null, time is real. Else time is virtual, `transcript`
 /// gets what nodes write, and this throws host::NotVirtual if a program cannot have virtual time. Throws
@@ -29,17 +18,8 @@ struct OneRun {
 OneRun run_once(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript,
                 Tick open_until = kNever);
 
-// These are for a scenario without faults.
-
-/// What the cluster does at rest, in virtual time. Nothing if the run is interrupted or broken off.
-std::optional<history::Calm> measure_calm(const scenario::Scenario& scenario, engine::Observer& observer);
-
-/// Returns which last writes of servers do not arrive within `wait`. It returns nothing if the run is broken
-/// off.
-std::optional<history::CalmMisses> measure_misses(const scenario::Scenario& scenario,
-                                                  engine::Observer& observer, Duration wait);
-
-/// How many nodes take a write.
-NodeId count_writers(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual);
+/// Makes control runs. They tell `observer` nothing, and ask it only for lessons and for an interruption. It
+/// must outlive the result.
+RunOnce unobserved_runs(engine::Observer& observer, bool is_virtual, Tick open_until);
 
 }  // namespace hearsay::programs

@@ -10,19 +10,24 @@
 #include <string>
 #include <vector>
 
-#include "engine/observer.hpp"
+#include "measure/memory.hpp"
 #include "measure/outcome.hpp"
+#include "programs/checks/same_failure.hpp"
 #include "programs/history/excuses.hpp"
 #include "programs/history/record.hpp"
+#include "programs/one_run.hpp"
+#include "programs/purpose.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::programs {
 
 class SecondRuns {
  public:
-  /// The scenario and the observer must outlive this object. See `run_once` for `open_until`.
-  SecondRuns(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual,
-             Tick open_until);
+  /// The scenario is that of the first run, and must outlive this object.
+  SecondRuns(const scenario::Scenario& scenario, RunOnce run) : scenario_(scenario), run_(std::move(run)) {}
+
+  /// Adds to the result of the first run what its control runs have needed.
+  void report(measure::Programs& found) const;
 
   // ---- Yardsticks. The first two do not depend on the seed, so all runs of a process share them.
 
@@ -42,12 +47,12 @@ class SecondRuns {
 
   // ---- Causes.
 
-  /// The findings of the same seed without these excuses. The other faults stay, and a loss of power becomes
-  /// a kill. Null: that run has no result.
-  const std::vector<measure::Finding>* without(std::span<const history::Excuse> excuses);
+  /// Runs the same seed without these excuses. The other faults stay, and a node that goes down keeps its
+  /// files.
+  const checks::ControlResult& without(std::span<const history::Excuse> excuses);
 
   /// Makes the runs that checks::verify_causes asks for.
-  void verify_causes(std::vector<measure::Finding>& findings);
+  void verify_causes(measure::Memory& memory, std::vector<measure::Finding>& findings);
 
   /// Gives each crash and each hang its stack. If its log names no frame, it gets the one of the stack.
   void add_stacks(std::vector<measure::Finding>& findings);
@@ -56,25 +61,15 @@ class SecondRuns {
   /// The faults that a run lacks, and those that it has without their excuse.
   using Changes = std::pair<std::set<Fate>, std::set<Fate>>;
 
-  /// Passes on nothing but an interruption, and what the search recalls.
-  class Unseen final : public engine::Observer {
-   public:
-    explicit Unseen(engine::Observer& of_run) : outer_(&of_run) {}
-    bool interrupted() override { return outer_->interrupted(); }
-    std::optional<Duration> recall(const measure::Lesson& lesson) override { return outer_->recall(lesson); }
+  OneRun run(const scenario::Scenario& prepared);
+  OneRun run_shared(const scenario::Scenario& calm);
+  checks::ControlResult control(const scenario::Scenario& prepared);
+  const checks::ControlResult& with(Purpose purpose, const Changes& changes);
 
-   private:
-    engine::Observer* outer_;
-  };
-
-  std::optional<std::vector<measure::Finding>> findings_of(const scenario::Scenario& other);
-  const std::vector<measure::Finding>* with(const Changes& changes);
   const scenario::Scenario& scenario_;
-  Unseen unseen_;
-  bool is_virtual_;
-  Tick open_until_;
-
-  std::map<Changes, std::optional<std::vector<measure::Finding>>> answers_;
+  RunOnce run_;
+  std::map<Changes, checks::ControlResult> answers_;
+  measure::Effort effort_;
 };
 
 }  // namespace hearsay::programs

@@ -318,12 +318,10 @@ void World::take_stacks(NodeId node) {
   cluster_.kill(node, false);
 }
 
-void World::finish(const std::string& why_broken_off, SecondRuns& second_runs) {
+void World::finish(const std::string& why_broken_off, const checks::RunWithout& run_without) {
   cluster_.flush_logs(*this);
   checks_.finish(why_broken_off);
-  checks::apply_excuses(
-      scenario_, observer_, history_.excuses().all(),
-      [&](auto excuses) { return second_runs.without(excuses); }, found_);
+  checks::apply_excuses(scenario_, observer_, history_.excuses().all(), run_without, found_);
   if (!checks::mistakes_in(found_).empty()) {
     if (why_broken_off.empty() || has_waited_) note_silent_nodes();
     for (NodeId node = 0; node < cluster_.nodes(); ++node) take_stacks(node);

@@ -15,10 +15,10 @@
 #include "faults/cuts.hpp"
 #include "programs/checks/checks.hpp"
 #include "programs/checks/deadlock.hpp"
+#include "programs/checks/excusing.hpp"
 #include "programs/control.hpp"
 #include "programs/cues.hpp"
 #include "programs/history/json_lines.hpp"
-#include "programs/second_runs.hpp"
 #include "programs/timeline.hpp"
 #include "programs/transport.hpp"
 #include "programs/usage_meter.hpp"
@@ -109,7 +109,7 @@ class World final : private Cluster::Listener, private history::Observer {
   const workload::LastWrites& last_writes() const { return last_writes_; }
 
   /// Ends the run, and completes what it found. `why_broken_off` is empty if it has done all that it should.
-  void finish(const std::string& why_broken_off, SecondRuns& second_runs);
+  void finish(const std::string& why_broken_off, const checks::RunWithout& run_without);
 
  private:
   void note(const history::NodeChange& change);

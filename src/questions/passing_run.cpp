@@ -9,6 +9,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
 #include "questions/shrink/shrink.hpp"
 
@@ -120,7 +121,7 @@ class MilderRuns {
     const measure::Programs& found = outcome.programs.value();
     const std::string signature = failure_.signature();
     const auto is_same = [&](const measure::Finding& each) {
-      return signature.starts_with(checks::stem_of(each)) || checks::is_named_by(each, signature);
+      return signature.starts_with(checks::stem_of(each)) || checks::has_signature(each, signature);
     };
     const auto fails = [&](const verdict::Failure& each) {
       return !each.warns() || each.signature() == signature;

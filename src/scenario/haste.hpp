@@ -1,6 +1,6 @@
 #pragma once
 
-// How a run of `try` or of the minimizer may save work. No file sets these.
+// How a run of `try` or of the minimizer may save work. Only `programs::prepare` sets these.
 
 #include <cstdint>
 #include <optional>
@@ -10,6 +10,42 @@
 #include "base/time.hpp"
 
 namespace hearsay::scenario {
+
+/// Why a run is made. programs/purpose.cpp has a row for each purpose, in this order.
+enum class Purpose : std::uint8_t {
+  plain,  ///< It runs as `hearsay run` would run it.
+
+  // The runs of a search.
+  calm_test,
+  fixed_test,
+  generated,
+  full_ending,   ///< It repeats a generated run or a candidate without shortcuts.
+  confirm_hang,  ///< One node gets the full bound of a hang.
+  longer_wait,
+  one_release,  ///< All nodes run the old release, or all run the new one.
+
+  // The runs of the minimizer and of the report.
+  original,       ///< It shows the failure to shrink.
+  original_loss,  ///< It shows a loss of which only the thresholds are wanted.
+  candidate,
+  smallest,
+  smallest_hang,
+  nearest_pass,
+
+  // Further runs of one seed, which may be reported in its place.
+  untimed,  ///< It has no reads that measure latency.
+  longer_quiet,
+  replay,  ///< It repeats a run exactly, for its logs or for a debugger.
+
+  // Control runs.
+  calm_traffic,  ///< It has no faults, and measures the cluster at rest.
+  calm_writers,  ///< It has no faults, and counts the nodes that take writes.
+  calm_writes,   ///< It has no faults, and measures where new writes arrive.
+  calm_reads,    ///< It has no faults, and shows whether clients see anything.
+  without_excuse,
+  without_blamed,
+  stacks,
+};
 
 /// A run in haste may end early, or wait longer. It never goes another way than the same run without haste.
 struct Haste {

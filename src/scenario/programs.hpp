@@ -93,6 +93,7 @@ struct Programs {
   bool is_second_run = false;            ///< it only answers a question about another run
   std::optional<Schedule> follows = {};  ///< No write and no round begins sooner than in this schedule.
 
+  Purpose purpose = Purpose::plain;
   Haste haste = {};
 
   /// The run takes the stacks of these crashes or hangs, and ends after the last one.

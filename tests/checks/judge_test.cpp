@@ -140,8 +140,9 @@ TEST(Causes, AFaultIsBlamedOnlyIfTheRunWithoutItHasNoSuchFinding) {
     const std::vector<Finding> without =
         Troubles{.lackers = std::vector<NodeId>(shows_without ? 1 : 0, 1)}.run(scenario).findings;
     measure::Memory memory;
+    const ControlResult control = {.has_run = true, .findings = without};
     verify_causes(
-        scenario, memory, [&](const std::set<Fate>&) { return &without; }, findings);
+        scenario, memory, [&](const std::set<Fate>&) -> const ControlResult& { return control; }, findings);
     EXPECT_EQ(findings.at(0).flaw.kind, shows_without ? without.at(0).flaw.kind : kForgetsAll.kind);
     EXPECT_EQ(findings[0].blamed.empty(), shows_without);
     EXPECT_EQ(findings[0].text.find("nap") == std::string::npos, shows_without);

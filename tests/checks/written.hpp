@@ -87,9 +87,10 @@ class Written {
   measure::Programs finish(const std::string& why_broken_off = "",
                            const std::vector<measure::Finding>& without = {}) {
     checks_.finish(why_broken_off);
+    const ControlResult control = {.has_run = true, .findings = without};
     apply_excuses(
-        scenario_, *memory, history_.excuses().all(), [&](const auto&) { return ++second_runs, &without; },
-        found_);
+        scenario_, *memory, history_.excuses().all(),
+        [&](const auto&) -> const ControlResult& { return ++second_runs, control; }, found_);
     checks_.count();
     return found_;
   }

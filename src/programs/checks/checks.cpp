@@ -7,6 +7,7 @@
 #include "base/shown.hpp"
 #include "programs/checks/excusing.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
 
 namespace hearsay::checks {
@@ -117,7 +118,7 @@ bool Checks::needs_full_ending(measure::Memory& memory) const {
         return haste.wanted.empty()
                    ? haste.waits_for_news && !memory.recall({measure::Lesson::Of::ending,
                                                              lesson_of(each, history_.excuses().all())})
-                   : is_named_by(each, haste.wanted);
+                   : has_signature(each, haste.wanted);
       });
 }
 

@@ -11,6 +11,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
 
 namespace hearsay::checks {
@@ -120,14 +121,6 @@ std::string lesson_of(const Finding& finding, std::span<const Excuse> excuses) {
                                     stem_of(finding));
 }
 
-bool are_alike(const Finding& one, const Finding& other) {
-  const Figure* const first = figure_named(one.figure);
-  const Figure* const second = figure_named(other.figure);
-  if (first == nullptr || second == nullptr) return false;
-  return (first->is_loss && second->is_loss) ||
-         (first == second && one.scope.symptoms.front() == other.scope.symptoms.front());
-}
-
 void apply_excuses(const scenario::Scenario& scenario, measure::Memory& memory,
                    std::span<const Excuse> excuses, const RunWithout& run_without, measure::Programs& found) {
   if (excuses.empty()) return;
@@ -153,14 +146,14 @@ void apply_excuses(const scenario::Scenario& scenario, measure::Memory& memory,
       continue;
     const bool is_tested =
         failing.contains(finding.figure) &&
-        (haste.wanted.empty() ? !memory.recall(lesson) : is_named_by(finding, haste.wanted));
-    const std::vector<Finding>* const control = is_tested ? run_without(valid) : nullptr;
-    if (control != nullptr &&
-        std::ranges::any_of(*control, [&](const Finding& each) { return are_alike(finding, each); })) {
+        (haste.wanted.empty() ? !memory.recall(lesson) : has_signature(finding, haste.wanted));
+    using Answer = ControlResult::Answer;
+    const Answer answer = is_tested ? run_without(valid).answer_on(finding) : Answer::unknown;
+    if (answer == Answer::same_failure) {
       found.refuted.insert(lesson.signature);
       continue;
     }
-    if (control != nullptr) found.upheld.insert(lesson.signature);
+    if (answer == Answer::failure_gone) found.upheld.insert(lesson.signature);
     excuse(finding, used, scenario);
   }
 }

@@ -8,6 +8,7 @@
 
 #include "measure/memory.hpp"
 #include "measure/outcome.hpp"
+#include "programs/checks/same_failure.hpp"
 #include "programs/history/excuses.hpp"
 #include "scenario/scenario.hpp"
 
@@ -21,12 +22,8 @@ std::vector<const history::Excuse*> excuses_for(const measure::Finding& finding,
 /// explains it.
 std::string lesson_of(const measure::Finding& finding, std::span<const history::Excuse> excuses);
 
-/// Whether two findings, perhaps of different runs, show the same kind of trouble.
-bool are_alike(const measure::Finding& one, const measure::Finding& other);
-
-/// Returns the findings of the same seed without these excuses. Null: that run has no result.
-using RunWithout =
-    std::function<const std::vector<measure::Finding>*(std::span<const history::Excuse> excuses)>;
+/// Runs the same seed without these excuses.
+using RunWithout = std::function<const ControlResult&(std::span<const history::Excuse> excuses)>;
 
 /// Excuses each finding that lies in the scope of excuses, unless a run without them has one like it. It asks
 /// for that run only if the finding would fail. A search asks once for each signature and kind of excuse, and

@@ -9,6 +9,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/old_signature.hpp"
+#include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
 
 namespace hearsay::checks {
@@ -136,7 +137,7 @@ std::string entry_for(const Finding& finding, const scenario::Search& search) {
   for (std::string own : {signature_of(finding), old_signature_of(finding)})
     if (search.known.contains(own)) return own;
   for (const auto& [signature, why] : search.known)
-    if ((finding.lacks_frame() && is_named_by(finding, signature)) ||
+    if ((finding.lacks_frame() && has_signature(finding, signature)) ||
         finding.old_signatures.contains(signature) || may_have_had(finding, signature))
       return signature;
   return "";

@@ -17,7 +17,6 @@ namespace {
 
 using scenario::Pattern;
 
-constexpr std::string_view kBeforeFrame = " in ";
 
 /// The field with the message, if the line is logfmt or JSON. Else the whole line.
 std::string_view message_of(std::string_view line) {
@@ -100,12 +99,6 @@ std::string signature_of(const measure::Finding& finding) {
   if (finding.frame && !finding.frame->empty()) signature.append(kBeforeFrame).append(*finding.frame);
   if (finding.needs_a_fault) signature += *finding.needs_a_fault ? ", after a fault" : ", without faults";
   return signature;
-}
-
-bool is_named_by(const measure::Finding& finding, std::string_view signature) {
-  const std::string own = signature_of(finding);
-  return own == signature ||
-         (finding.lacks_frame() && signature.starts_with(own + std::string(kBeforeFrame)));
 }
 
 std::optional<Duration> lesson_on(const measure::Finding& finding, measure::Memory& memory) {

@@ -20,9 +20,8 @@ std::string signature_of(const measure::Finding& finding);
 /// The same without what second runs have shown.
 std::string stem_of(const measure::Finding& finding);
 
-/// Whether the finding is the bug with this signature. A crash whose stack is not known may be any crash of
-/// its kind.
-bool is_named_by(const measure::Finding& finding, std::string_view signature);
+/// It stands between the stem of a signature and its frame.
+inline constexpr std::string_view kBeforeFrame = " in ";
 
 /// If an earlier run of the search has shown this bug: how long it must last to count again.
 std::optional<Duration> lesson_on(const measure::Finding& finding, measure::Memory& memory);

@@ -14,44 +14,32 @@ namespace {
 
 using measure::Finding;
 
-/// The finding among `others` that shows the same trouble; one with the same mark is preferred. Null: there
-/// is none.
-const Finding* one_like(const Finding& finding, const std::vector<Finding>* others) {
-  const Finding* found = nullptr;
-  if (others != nullptr)
-    for (const Finding& other : *others)
-      if (are_alike(finding, other) &&
-          (found == nullptr || (other.mark == finding.mark && found->mark != finding.mark)))
-        found = &other;
-  return found;
-}
-
 /// Verifies one failure. The findings of the run with fewer faults may name other faults. Those are tested
 /// next, all in one run, if the run `tests_blame`.
 void verify_cause(const Finding& failure, const std::set<Fate>& all, bool tests_blame,
                   const RunWithoutFaults& run_without, std::vector<Finding>& findings) {
-  const Finding* without = failure.needs_a_fault == true ? one_like(failure, run_without(all)) : nullptr;
+  const Finding* without = failure.needs_a_fault == true ? run_without(all).counterpart_of(failure) : nullptr;
   if (without != nullptr && without->mark != failure.mark) without = nullptr;
   std::set<Fate> innocent = without == nullptr ? std::set<Fate>() : all;
   if (!tests_blame && without == nullptr) {
     for (Finding& finding : findings)
-      finding.has_untested_blame |= are_alike(finding, failure) && !finding.blamed.empty();
+      finding.has_untested_blame |= is_same_symptom(finding, failure) && !finding.blamed.empty();
     return;
   }
   for (std::set<Fate> named = failure.blamed; !std::ranges::includes(innocent, named);) {
     named.insert(innocent.begin(), innocent.end());
-    const std::vector<Finding>* const others = run_without(named);
-    const Finding* const alike = one_like(failure, others);
+    const ControlResult& control = run_without(named);
+    const Finding* const alike = control.counterpart_of(failure);
     if (alike == nullptr) break;
     without = alike;
     innocent = std::exchange(named, alike->blamed);
-    for (const Finding& other : *others)
-      if (!alike->blamed.empty() && are_alike(failure, other))
+    for (const Finding& other : control.findings)
+      if (!alike->blamed.empty() && is_same_symptom(failure, other))
         named.insert(other.blamed.begin(), other.blamed.end());
   }
   if (without == nullptr) return;
   for (Finding& finding : findings) {
-    if (!are_alike(finding, failure)) continue;
+    if (!is_same_symptom(finding, failure)) continue;
     if (finding.mark == without->mark && innocent == all) finding.needs_a_fault = without->needs_a_fault;
     if (std::ranges::none_of(finding.blamed, [&](Fate fault) { return innocent.contains(fault); })) continue;
     finding.text = fmt::format("{}. A run of this seed {} showed this; the run with all faults fails alike",

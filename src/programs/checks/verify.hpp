@@ -8,12 +8,13 @@
 
 #include "measure/finding.hpp"
 #include "measure/memory.hpp"
+#include "programs/checks/same_failure.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::checks {
 
-/// Returns the findings of the same seed without these faults. Null: that run has no result.
-using RunWithoutFaults = std::function<const std::vector<measure::Finding>*(const std::set<Fate>& faults)>;
+/// Runs the same seed without these faults.
+using RunWithoutFaults = std::function<const ControlResult&(const std::set<Fate>& faults)>;
 
 /// Tests whether each failure needs the faults that it names, and whether a symptom needs any. If not, the
 /// failure gets the kind, the advice and the words of the one in the run without them. A drawn run does not

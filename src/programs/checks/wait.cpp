@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
 
 namespace hearsay::checks {
@@ -11,7 +12,7 @@ bool has_what_it_wants(const scenario::Haste& haste, measure::Memory& memory, co
   return haste.ends_at_failure && std::ranges::any_of(rulings.all, [&](const Ruling& each) {
            return haste.wanted.empty()
                       ? each.standing == Standing::fails && !lesson_on(each.finding, memory)
-                      : each.standing <= Standing::known && is_named_by(each.finding, haste.wanted);
+                      : each.standing <= Standing::known && has_signature(each.finding, haste.wanted);
          });
 }
 
@@ -43,7 +44,7 @@ void Wait::follow(const std::vector<Ruling>& failures) {
     if (!haste_.ends_at_failure || lesson_on(each.finding, memory_).value_or(kNever) > waited_ - own->second)
       continue;
     ++repeated;
-    repeats_wanted_ |= is_named_by(each.finding, haste_.wanted);
+    repeats_wanted_ |= has_signature(each.finding, haste_.wanted);
   }
   for (const auto& [stem, began] : std::exchange(open_since_, std::move(since)))
     mended_after_[stem] = waited_;

@@ -18,7 +18,6 @@
 namespace hearsay::programs {
 
 using history::Operation;
-using history::Purpose;
 
 MaelstromClient::MaelstromClient(const scenario::Scenario& scenario, history::History& history,
                                  const workload::Generator& generator, Nodes nodes)
@@ -98,10 +97,10 @@ Tick MaelstromClient::next() const {
 
 void MaelstromClient::prepare() {
   for (NodeId node = 0; is_timed_ && node < history_.nodes(); ++node)
-    if (wants_sample(node) && sampler_.due(node) <= nodes_.now()) read(node, Purpose::probe);
+    if (wants_sample(node) && sampler_.due(node) <= nodes_.now()) read(node, history::Purpose::probe);
 }
 
-void MaelstromClient::read(NodeId node, Purpose purpose) {
+void MaelstromClient::read(NodeId node, history::Purpose purpose) {
   invoke({.function = Operation::Function::read,
           .node = node,
           .purpose = purpose,
@@ -123,14 +122,14 @@ void MaelstromClient::invoke(const Operation& operation) {
 
 void MaelstromClient::ask_all() {
   for (NodeId node = 0; node < history_.nodes(); ++node)
-    if (history_.is_up(node)) read(node, Purpose::probe);
+    if (history_.is_up(node)) read(node, history::Purpose::probe);
 }
 
 void MaelstromClient::ask_last() {
   for (NodeId node = 0; node < history_.nodes(); ++node) {
     if (!owes_state(node)) continue;
     readers_[node].has_refused = readers_[node].has_spoken = false;
-    read(node, Purpose::last);
+    read(node, history::Purpose::last);
   }
 }
 
@@ -183,7 +182,7 @@ void MaelstromClient::complete(Operation operation, Operation::Result result, st
 }
 
 void MaelstromClient::hear_write(const Operation& write, const Json& body) {
-  if (is_last_read() && write.purpose == Purpose::load)
+  if (is_last_read() && write.purpose == history::Purpose::load)
     return complete(write, Operation::Result::unknown);  // the last reads may have come before it
   const std::string type = type_of(body);
   const std::string written = std::string(kind_.words.write) + "_ok";
@@ -197,8 +196,9 @@ void MaelstromClient::hear_write(const Operation& write, const Json& body) {
 /// Empty if nothing is wrong. Go writes an empty list as null, and leaves out a 0 if it is told to omit what
 /// is empty.
 std::string MaelstromClient::wrong_in(const Operation& read, const Json& body, const Json& result) const {
-  const bool says_nothing = read.purpose == Purpose::last && history_.holdings().acknowledged() > 0 &&
-                            !kind_.is_sum() && !body.contains(kind_.words.result);
+  const bool says_nothing = read.purpose == history::Purpose::last &&
+                            history_.holdings().acknowledged() > 0 && !kind_.is_sum() &&
+                            !body.contains(kind_.words.result);
   const bool is_readable =
       !says_nothing && (result.is_null() || (kind_.is_sum() ? result.is_number() : result.is_array()));
   const Json* number = &result;
@@ -220,7 +220,7 @@ void MaelstromClient::hear_read(const Operation& read, const Json& body) {
   const Json& result = body.contains(kind_.words.result) ? body[kind_.words.result] : kNothing;
   if (const std::string wrong = wrong_in(read, body, result); is_error || !wrong.empty()) {
     sampler_.refused(node, read.number);
-    reader.has_refused |= read.purpose == Purpose::last;
+    reader.has_refused |= read.purpose == history::Purpose::last;
     if (!is_error)
       nodes_.blame(node, fmt::format("answered \"read\" {}: {}", wrong, shown(body.dump())),
                    checks::kUnreadable);
@@ -238,7 +238,8 @@ void MaelstromClient::hear_read(const Operation& read, const Json& body) {
                             .is_late = read.number < reader.newest};
   if (kind_.is_sum()) {
     sample.sum = result.is_null() ? 0 : result.get<double>();
-    const bool is_final = read.purpose == Purpose::last || (kind_.only_grows() && generator_.is_done());
+    const bool is_final =
+        read.purpose == history::Purpose::last || (kind_.only_grows() && generator_.is_done());
     sample.versions = workload::versions_in(
         {*sample.sum, workload::has_distinct_deltas(kind_, scenario_), kind_.only_grows(), is_final},
         history_.holdings());
@@ -250,7 +251,7 @@ void MaelstromClient::hear_read(const Operation& read, const Json& body) {
   if (is_late) return;
   reader.newest = read.number;
   reader.answered_at = history_.operations();
-  reader.is_final = read.purpose == Purpose::last;
+  reader.is_final = read.purpose == history::Purpose::last;
   sampler_.answered(node, read.number, read.invoked, history_.holdings().change().is_news);
 }
 

@@ -80,7 +80,7 @@ class Runs final : public search::Oracle, private runner::Watch {
                                                  const measure::Outcome& outcome) const {
     if (std::optional<verdict::Failure> same = same_in(scenario, outcome)) return same;
     for (const verdict::Failure& each : verdict::bugs_of(scenario, outcome))
-      if (each.may_mend() && each.finding.has_new_kind && checks::are_alike(each.finding, target_.finding) &&
+      if (each.may_mend() && each.finding.has_new_kind && checks::is_same_symptom(each.finding, target_.finding) &&
           each.finding.mark == target_.finding.mark)
         return each;
     return {};

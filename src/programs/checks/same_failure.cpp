@@ -1,0 +1,42 @@
+#include "programs/checks/same_failure.hpp"
+
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/kinds.hpp"
+#include "programs/checks/signature.hpp"
+
+namespace hearsay::checks {
+
+bool is_same_event(const measure::Finding& one, const measure::Finding& other) {
+  return one.node == other.node && one.flaw.kind == other.flaw.kind &&
+         (one.flaw.kind == kHang.kind ? one.at == other.at : one.mark == other.mark);
+}
+
+bool has_signature(const measure::Finding& finding, std::string_view signature) {
+  const std::string own = signature_of(finding);
+  return own == signature ||
+         (finding.lacks_frame() && signature.starts_with(own + std::string(kBeforeFrame)));
+}
+
+bool is_same_symptom(const measure::Finding& one, const measure::Finding& other) {
+  const Figure* const first = figure_named(one.figure);
+  const Figure* const second = figure_named(other.figure);
+  if (first == nullptr || second == nullptr) return false;
+  return (first->is_loss && second->is_loss) ||
+         (first == second && one.scope.symptoms.front() == other.scope.symptoms.front());
+}
+
+const measure::Finding* ControlResult::counterpart_of(const measure::Finding& finding) const {
+  const measure::Finding* found = nullptr;
+  for (const measure::Finding& other : findings)
+    if (is_same_symptom(finding, other) &&
+        (found == nullptr || (other.mark == finding.mark && found->mark != finding.mark)))
+      found = &other;
+  return found;
+}
+
+ControlResult::Answer ControlResult::answer_on(const measure::Finding& finding) const {
+  if (counterpart_of(finding) != nullptr) return Answer::same_failure;
+  return has_run ? Answer::failure_gone : Answer::unknown;
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,38 @@
+#pragma once
+
+// The three ways in which two runs can show the same failure, from the narrowest to the widest.
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "measure/finding.hpp"
+
+namespace hearsay::checks {
+
+/// For a repeat of one run: whether both findings are the same crash or hang of the same node. Two hangs
+/// differ only by their moments.
+bool is_same_event(const measure::Finding& one, const measure::Finding& other);
+
+/// For any run: whether the finding is the bug with this signature. A crash whose stack is not known may be
+/// any crash of its kind.
+bool has_signature(const measure::Finding& finding, std::string_view signature);
+
+/// For a control run: whether both findings show the same kind of trouble, whatever cause they name.
+bool is_same_symptom(const measure::Finding& one, const measure::Finding& other);
+
+/// What a run with one thing changed has shown.
+struct ControlResult {
+  enum class Answer : std::uint8_t { same_failure, failure_gone, unknown };
+
+  bool has_run = false;
+  std::vector<measure::Finding> findings = {};
+
+  /// Returns the finding with the same symptom, or null. It prefers one with the same mark.
+  const measure::Finding* counterpart_of(const measure::Finding& finding) const;
+
+  Answer answer_on(const measure::Finding& finding) const;
+};
+
+}  // namespace hearsay::checks
