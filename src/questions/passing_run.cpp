@@ -11,6 +11,7 @@
 #include "base/units.hpp"
 #include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
+#include "programs/purpose.hpp"
 #include "questions/shrink/shrink.hpp"
 
 namespace hearsay::questions {
@@ -103,10 +104,10 @@ class MilderRuns {
     std::optional<scenario::Scenario> scenario = variant_of(failing_, test);
     if (!scenario || runner_.interrupted()) return {};
     const Schedule& schedule = outcome_.programs.value().journal->schedule;
+    scenario = programs::prepare(*std::move(scenario), {.purpose = scenario::Purpose::nearest_pass,
+                                                        .has_short_hangs = failure_.is_hang()});
     scenario->programs.keeps_journal = true;
     scenario->programs.follows = schedule;
-    scenario->programs.is_second_run = true;
-    scenario->programs.haste = {.has_short_hangs = failure_.is_hang(), .ends_at_failure = true};
     runner::Watch watch;
     const runner::Runs runs = runner_.run({*scenario}, watch);
     const measure::Outcome* const outcome = runner::outcome_unless_refused(runs);

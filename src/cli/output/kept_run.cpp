@@ -26,6 +26,7 @@
 #include "results/report/journal.hpp"
 #include "results/verdict/failure.hpp"
 #include "results/verdict/verdict.hpp"
+#include "runner/counting.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
@@ -44,6 +45,7 @@ std::string scenario_with_story(const record::Example& failure) {
 struct KeptRun {
   std::vector<verdict::Failure> failures;
   bool has_real_time;
+  measure::Effort effort;
 };
 
 /// The failure or the warning with this signature, or else the gravest bug. Nothing if the run has none.
@@ -61,14 +63,16 @@ std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scen
 
 /// Empty if the run shows no bug. In real time, two runs differ anyway, so it is held against no other.
 std::string report_of_run(const report::Result& judged, const measure::Outcome& run,
-                          const record::Example& told, const std::vector<search::Threshold>& thresholds) {
+                          const record::Example& told, const std::vector<search::Threshold>& thresholds,
+                          measure::Effort& effort) {
   const scenario::Scenario& scenario = judged.scenario;
   const std::optional<verdict::Failure> bug = subject_of_report(scenario, run, told.signature);
   if (!bug) return "";
   runner::LocalRunner local;
+  runner::CountingRunner counting(local, effort);
   const questions::Examined examined = {
       told.thresholds, told.story,
-      run.lag ? std::nullopt : questions::nearest_passing(local, scenario, run, *bug, thresholds)};
+      run.lag ? std::nullopt : questions::nearest_passing(counting, scenario, run, *bug, thresholds)};
   const report::Result result = {.scenario = scenario,
                                  .outcome = run,
                                  .judgement = {},
@@ -85,16 +89,20 @@ std::optional<KeptRun> run_and_keep(const record::Example& told, Recorded record
   const std::string file = folder + '/' + kScenarioFile;
   const scenario::Scenario scenario = runner::load_text(toml, file, {});
   runner::Watch watch;
+  measure::Effort effort;
   if (!recorded.outcome) {
     const auto wrap = [&](const runner::Run& world) { return recording(world, scenario.seed, recorded); };
-    const runner::Runs run = runner::LocalRunner().run({.scenario = scenario, .wrap = wrap}, watch);
+    runner::LocalRunner local;
+    const runner::Runs run =
+        runner::CountingRunner(local, effort).run({.scenario = scenario, .wrap = wrap}, watch);
     if (run.thrown) std::rethrow_exception(run.thrown);
   }
   if (!recorded.outcome || recorded.outcome->interrupted) return {};
   const measure::Outcome& outcome = *recorded.outcome;
-  keep_run(folder, toml, {scenario, outcome, verdict::judge(scenario, outcome), command_to_run(file)},
-           recorded, told, thresholds);
-  return KeptRun{verdict::failures_of(scenario, outcome), outcome.lag.has_value()};
+  effort +=
+      keep_run(folder, toml, {scenario, outcome, verdict::judge(scenario, outcome), command_to_run(file)},
+               recorded, told, thresholds);
+  return KeptRun{verdict::failures_of(scenario, outcome), outcome.lag.has_value(), effort};
 }
 
 /// The record of a search says by itself whether that has come to its end.
@@ -119,13 +127,15 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
       });
 }
 
-void keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
-              const Recorded& recorded, const record::Example& told,
-              const std::vector<search::Threshold>& thresholds) {
+measure::Effort keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
+                         const Recorded& recorded, const record::Example& told,
+                         const std::vector<search::Threshold>& thresholds) {
   const measure::Journal& journal = *recorded.outcome.value().programs.value().journal;
   std::map<std::string, std::string> files;
+  measure::Effort effort;
   // The report comes first, since its runs need much memory, and so do the other files.
-  if (std::string report = report_of_run(result, *recorded.outcome, told, thresholds); !report.empty())
+  if (std::string report = report_of_run(result, *recorded.outcome, told, thresholds, effort);
+      !report.empty())
     files["report.md"] = std::move(report);
   files[kScenarioFile] = toml;
   for (NodeId node = 0; node < result.scenario.cluster.nodes; ++node)
@@ -140,6 +150,7 @@ void keep_run(const std::string& folder, const std::string& toml, const report::
   if (!journal.is_whole)
     tell(fmt::format("{} has only the first {} MiB of messages, of logs, of packets and of the history\n",
                      folder, measure::Journal::kMostBytes >> 20));
+  return effort;
 }
 
 std::string page_of_search(const record::Record& search, const std::string& path) {
@@ -180,10 +191,10 @@ void TrialOutputs::keep_scenario(record::Example& failure,
   complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
 }
 
-void TrialOutputs::keep_run_of(record::Example& failure, Recorded recorded,
-                               const std::vector<search::Threshold>& thresholds) const {
+measure::Effort TrialOutputs::keep_run_of(record::Example& failure, Recorded recorded,
+                                          const std::vector<search::Threshold>& thresholds) const {
   const std::string& path = failure.folder;
-  if (path.empty()) return;
+  if (path.empty()) return {};
   std::optional<KeptRun> kept;
   try {
     const runner::Undisturbed undisturbed;
@@ -192,7 +203,7 @@ void TrialOutputs::keep_run_of(record::Example& failure, Recorded recorded,
     complain(fmt::format("{} has only the scenario that failed first: {}\n", path, error.what()));
   }
 
-  if (!kept) return;
+  if (!kept) return {};
   if (!kept->failures.empty()) {
     const measure::Finding& finding = kept->failures.front().finding;
     if (failure.kind.empty()) failure.kind = finding.flaw.kind;
@@ -203,6 +214,7 @@ void TrialOutputs::keep_run_of(record::Example& failure, Recorded recorded,
   say_line(fmt::format("its logs, messages and scenario are in {0}; open {0}/page.html", path));
   if (!kept->failures.empty()) say_line(fmt::format("a report for its maintainers is in {}/report.md", path));
   if (kept->has_real_time) say("in real time no run reproduces exactly, so that one may differ\n");
+  return kept->effort;
 }
 
 void TrialOutputs::save(report::Tried tried) const {

@@ -22,10 +22,11 @@ std::string command_to_run(const std::string& file);
 void add_keep(CLI::App& command, std::string& folder, const std::string& meaning);
 
 /// Fills the folder. The recorded run must have a journal. If it fails, its report is about the failure or
-/// the warning that is `told`, or else about the gravest failure. Throws CannotRun.
-void keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
-              const Recorded& recorded, const record::Example& told = {},
-              const std::vector<search::Threshold>& thresholds = {});
+/// the warning that is `told`, or else about the gravest failure. Returns the effort of the runs that the
+/// report has needed. Throws CannotRun.
+measure::Effort keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
+                         const Recorded& recorded, const record::Example& told = {},
+                         const std::vector<search::Threshold>& thresholds = {});
 
 /// The page of one search, for the file `path`.
 std::string page_of_search(const record::Record& search, const std::string& path);
@@ -47,8 +48,9 @@ class TrialOutputs : public Outputs {
   /// Replaces the files in the folder of a failure by those of a run of its scenario. It makes that run,
   /// unless `recorded` has it. Says where, and shows the log of a crash. Does nothing if the failure has no
   /// folder.
-  void keep_run_of(record::Example& failure, Recorded recorded = {},
-                   const std::vector<search::Threshold>& thresholds = {}) const;
+  /// Returns the effort of its runs.
+  measure::Effort keep_run_of(record::Example& failure, Recorded recorded = {},
+                              const std::vector<search::Threshold>& thresholds = {}) const;
 
   /// Writes the formats that were asked for, and returns the exit code. After an interruption, that is
   /// never 0.

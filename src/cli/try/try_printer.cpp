@@ -212,8 +212,9 @@ void TryPrinter::examined(const questions::Counterexample& failure, record::Exam
   outputs_.say(text_of_failure(told));
   Recorded played = std::exchange(played_, {});
   if (failure.has_run)
-    outputs_.keep_run_of(told, failure.smallest ? std::move(played) : Recorded(),
-                         failure.smallest ? failure.smallest->thresholds : std::vector<search::Threshold>());
+    effort_of_reports_ += outputs_.keep_run_of(
+        told, failure.smallest ? std::move(played) : Recorded(),
+        failure.smallest ? failure.smallest->thresholds : std::vector<search::Threshold>());
 
   outputs_.say(fmt::format(
       "\nto accept this failure, add to the description:\n  [[known]]\n  signature = {}\n  why = "
@@ -227,7 +228,9 @@ void TryPrinter::examined(const questions::Counterexample& failure, record::Exam
 
 int TryPrinter::conclude(const questions::Trial& trial) {
   part_.spent = spent_before_ + stopwatch_.passed();
-  const report::Tried tried = result();
+  report::Tried tried = result();
+  tried.effort = trial.effort;
+  tried.effort += effort_of_reports_;
   progress("");
   print_new(tried.summary.lines);
   if (trial.loss && !runner::interrupted())

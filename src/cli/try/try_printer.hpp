@@ -60,6 +60,7 @@ class TryPrinter final : public questions::TryListener {
   std::map<std::tuple<std::string, std::string, record::Line::End>, int> printed_;
   runner::Stopwatch stopwatch_;
   Heartbeat heartbeat_;
+  measure::Effort effort_of_reports_;
   Recorded played_;
 };
 

@@ -8,8 +8,9 @@
 
 #include "base/errors.hpp"
 #include "base/shown.hpp"
-#include "programs/checks/excusing.hpp"
+#include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
+#include "programs/purpose.hpp"
 #include "questions/shrink/target.hpp"
 #include "questions/story.hpp"
 #include "runner/load.hpp"
@@ -28,19 +29,18 @@ class Runs final : public search::Oracle, private runner::Watch {
 
   /// Gives the candidates a short ending, unless the failure of this test case comes only after one.
   void shorten_endings(const search::TestCase& test, bool may_come_late) {
-    haste_.ends_once_settled = true;
-    if (may_come_late) haste_.ends_once_settled = run({test}).front() == Result::fails;
+    request_.ending = programs::RunEnding::brief;
+    if (may_come_late && run({test}).front() != Result::fails) request_.ending = programs::RunEnding::full;
   }
 
   /// Takes back each pass of a threshold that a run with a full ending does not confirm.
   void confirm(std::vector<search::Threshold>& thresholds) {
-    if (!std::exchange(haste_.ends_once_settled, false)) return;
+    if (std::exchange(request_.ending, programs::RunEnding::full) == programs::RunEnding::full) return;
     std::vector<scenario::Scenario> scenarios;
     std::vector<std::pair<search::Threshold*, std::int64_t>> passes;
     for (search::Threshold& each : thresholds)
       if (each.passes) {
-        scenarios.push_back(variant_of(original_, each.passing.value()).value());
-        scenarios.back().programs.haste = haste_;
+        scenarios.push_back(programs::prepare(variant_of(original_, each.passing.value()).value(), request_));
         passes.emplace_back(&each, *std::exchange(each.passes, {}));
       }
     const auto take = [&](std::size_t i, const runner::Runs& run) {
@@ -64,15 +64,13 @@ class Runs final : public search::Oracle, private runner::Watch {
                          : share);
   }
 
-  /// Returns the haste of the run that plays the result. It confirms a hang of a server on one node, and ends
-  /// there.
-  scenario::Haste haste_of_result() const {
-    if (!target_.is_hang() || !original_.programs.server) return {.is_in_search = true};
-    return {.is_in_search = true,
-            .has_short_hangs = !plan_.computes_long,
-            .confirms_hang_of = target_.finding.node,
-            .ends_at_failure = true,
-            .wanted = haste_.wanted};
+  /// Returns how to play the result. That run confirms a hang of a server on one node, and ends there.
+  programs::RunRequest request_for_result() const {
+    if (!target_.is_hang() || !original_.programs.server) return {scenario::Purpose::smallest};
+    return {.purpose = scenario::Purpose::smallest_hang,
+            .wanted = request_.wanted,
+            .hung_node = target_.finding.node,
+            .has_short_hangs = !plan_.lessons.computes_long};
   }
 
   /// Returns the failure in the run of the result. That run tests the blame, which may change the kind.
@@ -80,8 +78,8 @@ class Runs final : public search::Oracle, private runner::Watch {
                                                  const measure::Outcome& outcome) const {
     if (std::optional<verdict::Failure> same = same_in(scenario, outcome)) return same;
     for (const verdict::Failure& each : verdict::bugs_of(scenario, outcome))
-      if (each.may_mend() && each.finding.has_new_kind && checks::is_same_symptom(each.finding, target_.finding) &&
-          each.finding.mark == target_.finding.mark)
+      if (each.may_mend() && each.finding.has_new_kind &&
+          checks::is_same_symptom(each.finding, target_.finding) && each.finding.mark == target_.finding.mark)
         return each;
     return {};
   }
@@ -103,7 +101,7 @@ class Runs final : public search::Oracle, private runner::Watch {
   std::optional<verdict::Failure> same_in(const scenario::Scenario& scenario,
                                           const measure::Outcome& outcome) const {
     for (const verdict::Failure& each : verdict::bugs_of(scenario, outcome))
-      if (each.signature() == haste_.wanted ||
+      if (each.signature() == request_.wanted ||
           (each.is_loss && target_.is_loss && (plan_.only_thresholds || target_.figure == nullptr)))
         return each;
 
@@ -117,7 +115,7 @@ class Runs final : public search::Oracle, private runner::Watch {
     std::vector<std::size_t> places;
     for (std::size_t i = 0; i < tests.size() && !is_spent(); ++i)
       if (std::optional<scenario::Scenario> valid = variant_of(original_, tests[i])) {
-        scenarios.emplace_back(*std::move(valid)).programs.haste = haste_;
+        scenarios.push_back(programs::prepare(*std::move(valid), request_));
         places.push_back(i);
       }
     std::vector<Result> results(tests.size(), Result::unknown);
@@ -131,7 +129,7 @@ class Runs final : public search::Oracle, private runner::Watch {
       if (outcome != nullptr) results[places[i]] = judge(scenarios[i], *outcome);
       if (outcome != nullptr && outcome->programs) {
         const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenarios[i], *outcome);
-        note_others(tests[places[i]], bugs, haste_.wanted, results[places[i]] == Result::fails);
+        note_others(tests[places[i]], bugs, request_.wanted, results[places[i]] == Result::fails);
         work += outcome->programs->work +
                 (std::ranges::any_of(bugs, &verdict::Failure::is_hang) ? kWorkOfHang : 0);
       }
@@ -147,8 +145,8 @@ class Runs final : public search::Oracle, private runner::Watch {
  private:
   std::optional<Duration> recall(const measure::Lesson& lesson) override {
     if (lesson.of != measure::Lesson::Of::failure) return {};
-    if (lesson.signature == haste_.wanted) return plan_.to_show;
-    return plan_.seen.contains(lesson.signature) ? std::optional(kToShowAgain) : std::nullopt;
+    if (lesson.signature == request_.wanted) return plan_.lessons.to_show;
+    return plan_.lessons.seen.contains(lesson.signature) ? std::optional(kToShowAgain) : std::nullopt;
   }
 
   /// Whether versions are lost in another way than before. All losses share one signature, but not one
@@ -184,12 +182,10 @@ class Runs final : public search::Oracle, private runner::Watch {
   const scenario::Scenario& original_;
   verdict::Failure target_;
   const ShrinkPlan& plan_;
-  scenario::Haste haste_ = {
-      .is_in_search = true,
-      .trusts_causes = true,
-      .has_short_hangs = plan_.has_short_hangs || (target_.is_hang() && !plan_.computes_long),
-      .ends_at_failure = true,
-      .wanted = target_.signature()};
+  programs::RunRequest request_ = {.purpose = scenario::Purpose::candidate,
+                                   .wanted = target_.signature(),
+                                   .has_short_hangs = plan_.lessons.has_short_hangs ||
+                                                      (target_.is_hang() && !plan_.lessons.computes_long)};
   runner::ProgressLine progress_;
   std::uint32_t count_ = 1;  // with the one that showed the failure
   std::uint64_t work_ = 0;
@@ -235,8 +231,9 @@ std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
 std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
                                runner::Listener& listener, const ShrinkPlan& plan) {
   search::TestCase test = search::TestCase::of(scenario);
-  scenario::Scenario first = variant_of(scenario, test).value();
-  first.programs.haste = {.is_in_search = true, .trusts_causes = plan.only_thresholds};
+  const scenario::Scenario first = programs::prepare(
+      variant_of(scenario, test).value(),
+      {plan.only_thresholds ? scenario::Purpose::original_loss : scenario::Purpose::original});
   const measure::Outcome outcome = plan.failed != nullptr ? *plan.failed : runner::run_once(runner, first);
   if (runner.interrupted()) return {};
   const std::optional<verdict::Failure> target = target_of(first, outcome, plan.signature);
@@ -263,8 +260,8 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
     return patient;
   };
   minimal.test = be_patient(minimal.test);
-  scenario::Scenario smallest = variant_of(scenario, minimal.test).value();
-  smallest.programs.haste = runs.haste_of_result();
+  const scenario::Scenario smallest =
+      programs::prepare(variant_of(scenario, minimal.test).value(), runs.request_for_result());
   Story story;
   runner::WithSink watch(&story);
   const runner::Runs played =
@@ -273,11 +270,12 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   if (played.thrown) std::rethrow_exception(played.thrown);
   const std::optional<verdict::Failure> failure = runs.same_in_result(smallest, played.outcome.value());
   if (!failure && (plan.patience || scenario.programs.server) &&
-      plan.to_show != kNever) {  // what is left is only slow
+      plan.lessons.to_show != kNever) {  // what is left is only slow
     ShrinkPlan patient = plan;
     patient.failed = &outcome;
     patient.signature = target->signature();
-    patient.to_show = longer_to_show(plan.to_show, *target, played.outcome->programs.value().waits);
+    patient.lessons.to_show =
+        longer_to_show(plan.lessons.to_show, *target, played.outcome->programs.value().waits);
     return shrink(runner, variant_of(scenario, be_patient(search::TestCase::of(scenario))).value(), listener,
                   patient);
   }

@@ -56,6 +56,19 @@ struct ShrinkNotes {
   std::vector<OtherFailure> others = {};  ///< It has the first candidate with each signature.
 };
 
+/// What a search has learned of the program. It lets candidates end sooner.
+struct ShrinkLessons {
+  /// A candidate with servers fails once the failure has lasted for so long. The result must outlast its
+  /// whole quiet time.
+  Duration to_show = kToShowAgain;
+
+  /// The search has shown these signatures, so a candidate waits for them only kToShowAgain.
+  std::set<std::string> seen = {};
+
+  bool has_short_hangs = false;  ///< Candidates have them also if the failure is no hang.
+  bool computes_long = false;    ///< A healthy node outlasts the short bound of a hang, so no run has that.
+};
+
 struct ShrinkPlan {
   std::optional<std::uint64_t> most = {};  ///< steps of work; it stops then, even if a smaller run may exist
   bool keeps_nodes = false;                ///< while it finds the thresholds
@@ -67,15 +80,7 @@ struct ShrinkPlan {
   /// shorter one.
   std::optional<Duration> patience = {};
 
-  /// A candidate with servers fails once the failure has lasted for so long. The result must outlast its
-  /// whole quiet time.
-  Duration to_show = kToShowAgain;
-
-  /// The search has shown these signatures, so a candidate waits for them only kToShowAgain.
-  std::set<std::string> seen = {};
-
-  bool has_short_hangs = false;  ///< Candidates have them also if the failure is no hang.
-  bool computes_long = false;    ///< A healthy node outlasts the short bound of a hang, so no run has that.
+  ShrinkLessons lessons = {};
 
   /// If it is not null, the call adds its notes there.
   ShrinkNotes* notes = nullptr;

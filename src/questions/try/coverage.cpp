@@ -212,16 +212,17 @@ std::set<record::Item> faults_to_survive(const Row& row) {
   return all;
 }
 
-record::Reach reach_of(const Row& row, const Waited& waited) {
-  const measure::Outcome& outcome = waited.result.outcome;
+record::Reach reach_of(const Confirmed& run) {
+  const Row& row = run.row;
+  const measure::Outcome& outcome = run.result.outcome;
   record::Reach reach = {.least_nodes = row.test.nodes,
                          .most_nodes = row.test.nodes,
                          .most_writes = outcome.versions.size(),
-                         .runs_with_losses = waited.result.loses_versions() ? 1U : 0U,
-                         .agreed_after = waited.overtime ? waited.overtime->too_short : 0,
-                         .agreed_within = waited.overtime ? waited.overtime->quiet : 0};
+                         .runs_with_losses = run.result.loses_versions() ? 1U : 0U,
+                         .agreed_after = run.waited ? run.waited->too_short : 0,
+                         .agreed_within = run.waited ? run.waited->quiet : 0};
   for (const checks::Figure* figure : checks::figures())
-    if (const auto tally = waited.result.found().tally_of(figure->name);
+    if (const auto tally = run.result.found().tally_of(figure->name);
         tally && !figure->in_row.empty() && figure->unit == checks::Figure::Unit::time &&
         tally->greatest != kNever && tally->greatest > 0)
       reach.longest_waits[std::string(figure->in_row)] = rounded_up(tally->greatest);

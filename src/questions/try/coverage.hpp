@@ -4,8 +4,8 @@
 
 #include <set>
 
+#include "questions/try/confirm.hpp"
 #include "questions/try/recorder.hpp"
-#include "questions/try/waiting.hpp"
 #include "search/menu.hpp"
 
 namespace hearsay::questions {
@@ -31,6 +31,6 @@ void note_survival(const TestResult& result, record::Facts& facts);
 /// Returns what other runs must have survived so that this row may stay without a verdict.
 std::set<record::Item> faults_to_survive(const Row& row);
 
-record::Reach reach_of(const Row& row, const Waited& waited);
+record::Reach reach_of(const Confirmed& run);
 
 }  // namespace hearsay::questions

@@ -103,7 +103,7 @@ bool may_be_too_small(const search::TestCase& candidate, const Row& failed, cons
 }
 
 /// Runs a candidate as a test of its own, and notes the failures that it still shows.
-void confirm(Tester& tester, const OtherFailure& other, const Row& failed) {
+void test_other_failure(Tester& tester, const OtherFailure& other, const Row& failed) {
   if (tester.recorder.has({record::Item::Of::failure, other.signature})) return;
   Row row = {std::string(kShrinking), "A run that `hearsay try` has made while it shrank another failure.",
              other.test};
@@ -113,22 +113,28 @@ void confirm(Tester& tester, const OtherFailure& other, const Row& failed) {
   if (tester.subject.server()) row.test.budget = tester.budget_by_time(row);
   runner::ProgressLine line(tester.listener);
   line.say_now("confirming another failure");
-  std::optional<TestResult> result = tester.run(row);
+  const RunRequest request = tester.confirmer.request_for(Purpose::full_ending);
+  std::optional<TestResult> result = tester.confirmer.run(row, request);
   if (!result) return;
-  const auto is_old = [&](const verdict::Failure& bug) { return !bug.is_new() || tester.has_seen(bug); };
+  const auto is_old = [&](const verdict::Failure& bug) {
+    return !bug.is_new() || tester.confirmer.has_seen(bug);
+  };
   std::erase_if(result->bugs, is_old);
-  const bool only_warns = !result->is_grave() && may_be_too_small(row.test, failed, tester.subject);
-  if (only_warns && tester.recorder.has({record::Item::Of::warning, other.signature})) return;
-  Waited waited = tester.wait_for(row, *result);
-  if (tester.runner.interrupted()) return;
-  std::erase_if(waited.result.bugs, is_old);
-  if (!only_warns)
-    tester.note_bugs(row, waited);
+  const auto only_warns = [&](const TestResult& each) {
+    return !each.is_grave() && may_be_too_small(row.test, failed, tester.subject);
+  };
+  if (only_warns(*result) && tester.recorder.has({record::Item::Of::warning, other.signature})) return;
+  std::optional<Confirmed> confirmed = tester.confirmer.confirm(row, request, *std::move(result));
+  if (!confirmed || tester.runner.interrupted()) return;
+  Confirmed& run = *confirmed;
+  std::erase_if(run.result.bugs, is_old);
+  if (!only_warns(run.result))
+    tester.note_bugs(run);
   else
-    for (const verdict::Failure& bug : waited.result.bugs)
-      tester.warn(bug.signature(), row,
+    for (const verdict::Failure& bug : run.result.bugs)
+      tester.warn(bug.signature(), run,
                   fmt::format("{}{}. The program may need more nodes than that", lead_of(row),
-                              what_failed(bug, waited.result)));
+                              what_failed(bug, run.result)));
   if (!tester.recorder.facts().bugs.empty()) tester.recorder.end_test(row.name, {record::Test::End::flawed});
 }
 
@@ -136,7 +142,8 @@ void confirm(Tester& tester, const OtherFailure& other, const Row& failed) {
 
 /// The budget of a run keeps nodes that never rest from taking all the work.
 void examine(runner::Runner& runner, const Subject& subject, Counterexample& failure,
-             record::Example& example, TryListener& listener, std::uint64_t work) {
+             record::Example& example, TryListener& listener, std::uint64_t work,
+             const ShrinkLessons& lessons) {
   constexpr std::uint64_t kWorkToWaitAgain = 8'000;
   Row row = failure.row;
   row.test.quiet = row.quiet();
@@ -150,10 +157,7 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
                 .keeps_nodes = subject.nodes.has_value(),
                 .signature = failure.bug.name,
                 .patience = work == 0 ? row.quiet() : failure.waited.value_or(row.quiet()),
-                .to_show = failure.to_show,
-                .seen = failure.seen,
-                .has_short_hangs = failure.has_short_hangs,
-                .computes_long = failure.computes_long,
+                .lessons = lessons,
                 .notes = &failure.notes,
                 .advanced = [&listener](double share) { listener.shrinks(share); },
                 .failed = failure.outcome.get(),
@@ -190,24 +194,21 @@ Counterexample* next_to_examine(Tester& tester) {
   return nullptr;
 }
 
-/// `confirm` may add failures to the list, which moves its entries. So it gets copies.
+/// `test_other_failure` may add failures to the list, which moves its entries. So it gets copies.
 bool examine_next_failure(Tester& tester) {
   Counterexample* const failure = next_to_examine(tester);
   if (failure == nullptr) return false;
   failure->can_shrink &= tester.trial.has_virtual_time;
-  failure->to_show = tester.to_show(failure->stem);
-  for (const Counterexample& other : tester.trial.failures) failure->seen.insert(other.bug.name);
-  failure->has_short_hangs = tester.haste().has_short_hangs;
-  failure->computes_long = tester.computes_long;
   examine(tester.runner, tester.subject, *failure, *tester.recorder.example_of(failure->bug), tester.listener,
-          tester.plan.keeps_going ? kToExamine / 4 : kToExamine);
+          tester.plan.keeps_going ? kToExamine / 4 : kToExamine, tester.confirmer.lessons_for(failure->stem));
   tester.work_of_shrinking += failure->notes.work;
   if (failure->smallest) {
     share_smallest_run(tester, *failure->smallest);
     failure->smallest->outcome.reset();
   }
   const Row failed = failure->row;
-  for (const OtherFailure& other : std::exchange(failure->notes.others, {})) confirm(tester, other, failed);
+  for (const OtherFailure& other : std::exchange(failure->notes.others, {}))
+    test_other_failure(tester, other, failed);
   return true;
 }
 
@@ -223,7 +224,7 @@ void examine_loss(Tester& tester, Loss& loss) {
                                 {.most = kToExplain,
                                  .keeps_nodes = tester.subject.nodes.has_value(),
                                  .only_thresholds = true,
-                                 .to_show = kNever}))
+                                 .lessons = {.to_show = kNever}}))
     loss.thresholds = thresholds_in_words(*found, loss.row.test, "loses versions");
 }
 

@@ -111,14 +111,14 @@ std::optional<std::vector<Row>> FixedRows::begin() {
   plan(rows);
   if (const auto death = std::ranges::find(rows, kDeadNode, &Row::name); death != rows.end()) death_ = *death;
   keep_chosen(rows);
-  if (trial_.has_virtual_time && is_slow_) tester_.quiet = 2 * kUsualDeadline;
+  if (trial_.has_virtual_time && is_slow_) tester_.confirmer.raise_quiet(2 * kUsualDeadline);
   for (Row& row : rows) {
     row.test.budget = subject_.server() ? tester_.budget_by_time(row) : budget + 10 * tester_.calm_work;
     if (!trial_.has_virtual_time) {
       row.test.deadline = deadline_for(*calm);
       if (row.test.has(scenario::Effect::settles)) row.why_not = "its rounds take too long in real time";
     } else if (!subject_.server()) {
-      row.test.quiet = tester_.quiet;
+      row.test.quiet = tester_.confirmer.quiet();
       if (row.test.latency == search::kFastLinks) row.test.is_timed = false;  // timing takes a second run
     }
   }
@@ -147,7 +147,8 @@ void FixedRows::aim(std::span<Row> rows) {
     if (!row.races_detection || tester_.has_stopped_here()) continue;
     if (death_) {
       death_->test.budget = tester_.budget_by_time(*death_);
-      if (const std::optional<TestResult> result = tester_.run(*death_)) note_detection(*result);
+      if (const std::optional<Confirmed> run = tester_.confirmer.test(*death_, Purpose::fixed_test))
+        note_detection(run->before_wait);
     }
     if (detection_)
       row.test.steps.back().set_at(row.test.steps.front().at() +
@@ -181,18 +182,17 @@ void FixedRows::end(const std::string& name, record::Test test) {
 std::optional<measure::Outcome> FixedRows::run_calm(const Row& row) {
   runner::ProgressLine line(tester_.listener);
   line.say("trying " + row.name);
-  scenario::Scenario scenario = scenario_of(row, subject_);
-  scenario::Haste& haste = scenario.programs.haste = tester_.haste();
-  haste.trusts_causes = false;
-  measure::Outcome outcome = runner::run_once(tester_.runner, scenario);
+  const RunRequest request = tester_.confirmer.request_for(Purpose::calm_test);
+  measure::Outcome outcome =
+      runner::run_once(tester_.runner, programs::prepare(scenario_of(row, subject_), request));
   if (outcome.interrupted) return {};
   trial_.has_virtual_time = !outcome.lag;
   if (tester_.plan.shard && !trial_.has_virtual_time)
     throw CannotRun("the program has no virtual time on this machine, and a search needs it");
-  const std::optional<TestResult> confirmed =
-      tester_.with_true_hangs(row, haste, TestResult(row, subject_, std::move(outcome)));
+  const std::optional<Confirmed> confirmed =
+      tester_.confirmer.confirm(row, request, TestResult(row, subject_, std::move(outcome)));
   if (!confirmed) return {};
-  const TestResult& calm = *confirmed;
+  const TestResult& calm = confirmed->before_wait;
   outcome = calm.outcome;
   tester_.calm_work = calm.found().work;
   tester_.calm_phrases = calm.found().phrases;
@@ -207,10 +207,10 @@ std::optional<measure::Outcome> FixedRows::run_calm(const Row& row) {
     return {};
   }
   if (!tester_.plan.has(row.name) && calm.bugs.empty()) return outcome;
-  const record::Test test = judge(row, calm);
+  const record::Test test = judge(*confirmed);
   if (const std::string waste = waste_in(row, outcome);
       !waste.empty() && !subject_.server() && trial_.first_new() == nullptr)
-    tester_.warn("many-messages", row, waste);
+    tester_.warn("many-messages", *confirmed, waste);
   is_slow_ = recorder_.facts().bugs.contains({record::Item::Of::warning, checks::kSlow.kind});
   end(row.name, test);
   if (tester_.has_stopped_here()) return {};
@@ -244,12 +244,12 @@ void FixedRows::tell_time(Duration calm, std::uint64_t calm_size, const std::vec
                     runner::in_words(one), shown_count(rows.size(), "test"), runner::in_words(one * runs)));
 }
 
-void FixedRows::take(const Row& row, const scenario::Haste& haste, runner::Runs run) {
+void FixedRows::take(const Row& row, const RunRequest& request, runner::Runs run) {
   if (!run.thrown) {
-    const std::optional<TestResult> result =
-        tester_.with_true_hangs(row, haste, TestResult(row, subject_, std::move(run.outcome).value()));
-    end(row.name, result ? judge(row, *result)
-                         : record::Test{TestEnd::undecided, "not tested: its cluster could not run"});
+    std::optional<Confirmed> confirmed =
+        tester_.confirmer.confirm(row, request, TestResult(row, subject_, std::move(run.outcome).value()));
+    end(row.name, confirmed ? judge(*std::move(confirmed))
+                            : record::Test{TestEnd::undecided, "not tested: its cluster could not run"});
   } else if (row.has_late_nodes() && runner::outcome_unless_refused(run) == nullptr) {
     end(row.name,
         {TestEnd::untested, "does not apply: the other nodes form no cluster without the late one"});
@@ -265,9 +265,9 @@ bool FixedRows::passes_if_listed(const Row& row) {
   if (!row.has_late_nodes() || !scenario::knows_only_listed_peers(subject_.file.programs)) return false;
   Row listed = row;
   std::ranges::find(listed.test.steps, scenario::Effect::joins, &search::Step::effect)->set("peers", "all");
-  const std::optional<TestResult> result = tester_.run(listed);
-  if (!result || result->outcome.duration == 0) return true;  // it does not even start without all of them
-  return !result->fails() || !tester_.wait_for(listed, *result).result.fails();
+  const std::optional<Confirmed> run = tester_.confirmer.test(listed, Purpose::fixed_test);
+  if (!run || run->result.outcome.duration == 0) return true;  // it does not even start without all of them
+  return !run->result.fails();
 }
 
 /// Two releases that run alone, but form no cluster together, fail. Every other refusal ends the trial.
@@ -287,9 +287,10 @@ void FixedRows::judge_refused(const Row& row, const std::exception_ptr& thrown) 
 }
 
 /// A program that rarely talks needs faults that last until it does, and one with long timeouts until they
-/// expire. If the run has no result, it returns nothing and leaves the row as it was.
-std::optional<TestResult> FixedRows::run_aimed(Row& original, const TestResult& missed) {
-  Row row = original;
+/// expire. If the run has no result, it returns nothing.
+std::optional<Confirmed> FixedRows::run_aimed(const Confirmed& first) {
+  Row row = first.row;
+  const TestResult& missed = first.result;
   runner::ProgressLine line(tester_.listener);
   line.say(row.name + ": aiming at the traffic");
   Duration length = (missed.outcome.duration / kSecond + 1) * kSecond;
@@ -304,61 +305,55 @@ std::optional<TestResult> FixedRows::run_aimed(Row& original, const TestResult& 
                     format_duration(row.test.steps[0].length().value_or(0)));
   }
   row.test.budget = 4 * std::max(row.test.budget.value_or(0), missed.found().work);
-  row.test.quiet = std::max(row.quiet(), tester_.quiet);
+  row.test.quiet = std::max(row.quiet(), tester_.confirmer.quiet());
   for (search::Step& step : row.test.steps) step.set_length(std::max(step.length().value_or(0), length));
-  std::optional<TestResult> result = tester_.run(row);
-  if (result) original = std::move(row);
-  return result;
+  return tester_.confirmer.test(row, Purpose::fixed_test);
 }
 
-record::Test FixedRows::judge(Row row, const TestResult& result) {
-  work_ += result.found().work;
-  Waited waited = tester_.wait_for(row, result);
-  if (trial_.has_virtual_time && !waited.result.fails() && needs_aim(row, waited.result))
-    if (const std::optional<TestResult> aimed = run_aimed(row, waited.result))
-      waited = tester_.wait_for(row, *aimed);
+record::Test FixedRows::judge(Confirmed run) {
+  work_ += run.before_wait.found().work;
+  if (run.row.name == kDeadNode) note_detection(run.before_wait);
+  if (trial_.has_virtual_time && !run.result.fails() && needs_aim(run.row, run.result))
+    if (std::optional<Confirmed> aimed = run_aimed(run)) run = *std::move(aimed);
   if (tester_.runner.interrupted()) return {};  // more time might have mended it
-  const TestResult& last = waited.result;
-  if (row.name == kDeadNode) note_detection(result);
+  const Row& row = run.row;
+  const TestResult& last = run.result;
   tester_.note_rare_lines(row, last);
   note_coverage(row, last, subject_, recorder_);
-  const bool has_only_state = std::ranges::none_of(
-      last.bugs, [](const verdict::Failure& bug) { return bug.is_new() && !bug.may_mend(); });
   record::Test test = {TestEnd::flawed};
   if (!last.fails()) {
-    test = judge_held(row, waited);
-  } else if (has_only_state && waited.end == Waited::End::unknown && waited.overtime &&
-             waited.overtime->has_progress) {
+    test = judge_held(run);
+  } else if (run.end == Confirmed::End::still_mending) {
     test = {row.only_warns ? TestEnd::untested : TestEnd::undecided,
             fmt::format("not tested: after {} without faults, nodes were still catching up",
-                        format_duration(waited.overtime->quiet))};
+                        format_duration(run.waited.value().quiet))};
   } else if (row.only_warns && !last.is_grave()) {
     tester_.warn(
-        last.bugs.front().signature(), row,
+        last.bugs.front().signature(), run,
         fmt::format("with {} nodes in all, {}", row.test.nodes, what_failed(last.bugs.front(), last)), true);
   } else if (!last.is_grave() && passes_if_listed(row)) {
-    tester_.warn(last.bugs.front().signature(), row,
+    tester_.warn(last.bugs.front().signature(), run,
                  "the nodes take in only peers that they were started with: " + last.bugs.front().text(),
                  true);
     return test;
   } else {
-    if (has_only_state) waited.end = Waited::End::fails;  // a wait that was too dear has shown no progress
-    tester_.note_bugs(row, waited);
+    tester_.note_bugs(run);
   }
-  tester_.warn(row, last);
+  tester_.warn(run);
   if (test.end == TestEnd::undecided) test.stands_for = faults_to_survive(row);
   return test;
 }
 
 /// A row whose fault has nothing to break is no pass, but it leaves the verdict alone.
-record::Test FixedRows::judge_held(Row row, const Waited& waited) {
-  const TestResult& result = waited.result;
-  const bool is_late = waited.overtime.has_value();
+record::Test FixedRows::judge_held(Confirmed run) {
+  Row& row = run.row;
+  const TestResult& result = run.result;
+  const bool is_late = run.waited.has_value();
   const std::vector<measure::Evidence>& faults = result.outcome.faults;
   const bool has_hit =
       std::ranges::any_of(faults, [](const measure::Evidence& fault) { return fault.hit > 0; });
-  if (is_late) row.test.quiet = waited.overtime->quiet;
-  tester_.note_bugs(row, waited);
+  if (is_late) row.test.quiet = run.waited->quiet;
+  tester_.note_bugs(run);
   if (!result.is_judged() || result.found().busy) {
     const bool decides =
         !row.only_warns && (result.lacks_verdict() || (row.name != kMixed && !row.may_not_apply));
@@ -368,7 +363,7 @@ record::Test FixedRows::judge_held(Row row, const Waited& waited) {
   if (result.found().has_fallen)
     return {TestEnd::untested, "not tested: a known crash left no cluster to judge"};
   if (!result.bugs.empty()) {
-    tester_.note_pass(row, result);
+    tester_.note_pass(run);
     return {TestEnd::flawed};
   }
   if (const std::string why = why_no_bound(row, result); !why.empty())
@@ -382,22 +377,21 @@ record::Test FixedRows::judge_held(Row row, const Waited& waited) {
   }
   const bool has_wrong_keys =
       result.found().count_of(checks::kDiverged) + result.found().count_of(checks::kUndone) > 0;
-  if (is_late || result.loses_versions() || has_wrong_keys) tester_.note_pass(row, result);
+  if (is_late || result.loses_versions() || has_wrong_keys) tester_.note_pass(run);
   if (has_wrong_keys && !result.loses_versions()) return {TestEnd::flawed};
-  const std::string text = (is_late ? how_it_held_late(row, waited) : what_held(row, result)) + row.remark;
+  const std::string text = (is_late ? how_it_held_late(run) : what_held(row, result)) + row.remark;
   if (result.loses_versions()) {
-    tester_.warn(signature_of_loss(result), row, text, true);
+    tester_.warn(signature_of_loss(result), run, text, true);
     return {TestEnd::flawed};
   }
   const bool is_idle = result.outcome.versions.empty() && goes_unnoticed(row, result);
-  return {is_idle ? TestEnd::untested : TestEnd::passed, text, in_brief(row, result, waited.overtime)};
+  return {is_idle ? TestEnd::untested : TestEnd::passed, text, in_brief(row, result, run.waited)};
 }
 
-std::string FixedRows::how_it_held_late(const Row& row, const Waited& waited) const {
-  if (subject_.has_members() || subject_.has_agree() || subject_.is_map() || waited.result.loses_versions())
-    return what_held(row, waited.result) + "; all was well only " + how_late(waited.overtime.value());
-  return "all versions on all nodes, but only " + how_late(waited.overtime.value()) +
-         refusals_in(waited.result);
+std::string FixedRows::how_it_held_late(const Confirmed& run) const {
+  if (subject_.has_members() || subject_.has_agree() || subject_.is_map() || run.result.loses_versions())
+    return what_held(run.row, run.result) + "; all was well only " + how_late(run.waited.value());
+  return "all versions on all nodes, but only " + how_late(run.waited.value()) + refusals_in(run.result);
 }
 
 }  // namespace hearsay::questions

@@ -22,7 +22,7 @@ class FixedRows {
 
   /// Judges the run of a row. If it could not run, throws what it threw, unless the program has failed
   /// already.
-  void take(const Row& row, const scenario::Haste& haste, runner::Runs run);
+  void take(const Row& row, const RunRequest& request, runner::Runs run);
 
   /// Gives each test that races the detection of a death its moment. It measures that time, unless a test
   /// has.
@@ -41,10 +41,10 @@ class FixedRows {
   void tell_time(Duration calm, std::uint64_t calm_size, const std::vector<Row>& rows);
   bool passes_if_listed(const Row& row);
   void judge_refused(const Row& row, const std::exception_ptr& thrown);
-  std::optional<TestResult> run_aimed(Row& original, const TestResult& missed);
-  record::Test judge(Row row, const TestResult& result);
-  record::Test judge_held(Row row, const Waited& waited);
-  std::string how_it_held_late(const Row& row, const Waited& waited) const;
+  std::optional<Confirmed> run_aimed(const Confirmed& first);
+  record::Test judge(Confirmed run);
+  record::Test judge_held(Confirmed run);
+  std::string how_it_held_late(const Confirmed& run) const;
 
   Tester& tester_;
   Trial& trial_;

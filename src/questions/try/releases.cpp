@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <span>
 
+#include "questions/try/confirm.hpp"
 #include "questions/try/profile.hpp"
-#include "questions/try/waiting.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/written.hpp"
 
@@ -81,7 +81,6 @@ void mix_releases(Row& row, const Subject& subject) {
 }
 
 std::string how_each_does_alone(runner::Runner& runner, const Subject& subject, const Row& failed) {
-  constexpr std::uint64_t kWorkToWaitAlone = 20'000;
   const auto does = [&](const std::string& command) -> std::string {
     Row alone = failed;
     // The command of [nodes] stays, since values that only it uses would be errors without it.
@@ -89,14 +88,11 @@ std::string how_each_does_alone(runner::Runner& runner, const Subject& subject, 
     if (command != subject.command) begin_old(alone.test, alone.test.nodes, subject);
     for (search::Step& step : alone.test.steps)
       if (installs(step)) step.set("command", command);
-    runner::Watch watch;
-    std::optional<TestResult> result = run_row(runner, subject, alone, {}, watch);
-    if (!result) return "has no verdict";
-    if (!result->fails()) return result->is_judged() ? "passes" : "has no verdict";
-    const bool is_slow =
-        !result->outcome.lag &&
-        !wait_longer(runner, subject, alone, *result, kWorkToWaitAlone, {}, watch).result.fails();
-    return is_slow ? "passes" : "fails";
+    // The lessons of the mixed cluster do not apply.
+    const std::optional<Confirmed> run =
+        Confirmer(runner, subject, runner::nobody(), false).test(alone, Purpose::one_release);
+    if (run && run->result.fails()) return "fails";
+    return run && run->result.is_judged() ? "passes" : "has no verdict";
   };
   const std::string before = does(subject.from);
   const std::string after = does(subject.command);

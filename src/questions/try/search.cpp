@@ -76,16 +76,11 @@ std::vector<Turn> Search::draw(std::size_t most) {
   return turns;
 }
 
-/// A drawn run ends at its first new failure, and leaves the causes to the smallest run. The first runs only
-/// look for failures: a new warning takes the whole quiet time, and often a second run.
-scenario::Haste Search::haste_of(const Turn& turn) const {
+/// The first runs only look for failures: a new warning takes the whole quiet time, and often a second run.
+programs::RunEnding Search::ending_of(const Turn& turn) {
   constexpr std::uint64_t kFirstRuns = 16;
-  scenario::Haste haste = tester_.haste();
-  haste.defers_blame = tester_.subject.server().has_value();
-  haste.ends_once_settled = !turn.row.test.has_full_ending;
-  haste.waits_for_news = turn.round >= kFirstRuns;
-  haste.ends_at_failure = true;
-  return haste;
+  if (turn.row.test.has_full_ending) return programs::RunEnding::full;
+  return turn.round >= kFirstRuns ? programs::RunEnding::brief_unless_news : programs::RunEnding::brief;
 }
 
 /// A program that works a lot even without faults gets a greater budget. But an ordinary run, even one with a
@@ -93,7 +88,7 @@ scenario::Haste Search::haste_of(const Turn& turn) const {
 Row Search::row_of(std::uint64_t round) const {
   Row row = drawn_row(tester_.subject, menu_,
                       search::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
-  if (!tester_.haste().patience) row.test.quiet = std::max(row.quiet(), tester_.quiet);
+  if (!tester_.subject.server()) row.test.quiet = std::max(row.quiet(), tester_.confirmer.quiet());
 
   const std::uint64_t budget = search::turn_of(menu_.scale, search::number_of_run(row.test.seed)).lap->budget;
   const std::uint64_t most =
@@ -113,7 +108,7 @@ bool Search::is_affordable(const Row& row, std::uint64_t round) const {
 
 /// If a run changes how the next ones are made, those are drawn again. A run that an interruption has left
 /// without a verdict is made again when a shard goes on.
-void Search::take(const Turn& turn, const scenario::Haste& haste, runner::Runs run) {
+void Search::take(const Turn& turn, runner::Runs run) {
   const bool has_ended = run.thrown || (run.outcome && !run.outcome->interrupted);
   if (!has_ended || has_done_enough()) is_held_ = true;
   if (is_held_) return;
@@ -122,23 +117,20 @@ void Search::take(const Turn& turn, const scenario::Haste& haste, runner::Runs r
   work_ += std::clamp(run.outcome ? run.outcome->programs.value().work : usual_work(), profile.work_of_run,
                       usual_work() / profile.least_runs);
   const auto how_runs_are_made = [this] {
-    return std::pair(tester_.computes_long, tester_.haste().patience ? 0 : tester_.quiet);
+    return std::pair(tester_.confirmer.computes_long(),
+                     tester_.subject.server() ? 0 : tester_.confirmer.quiet());
   };
   const auto before = how_runs_are_made();
-  if (std::optional<TestResult> result = result_of(turn.row, haste, std::move(run))) {
-    const bool is_old = result->fails() && std::ranges::all_of(result->bugs, [this](const auto& bug) {
-                          return tester_.has_seen(bug);
-                        });
-    if (is_old) tester_.learn(*result);
-    const Waited waited = is_old ? Waited::in(*result) : tester_.wait_for(turn.row, *result);
-    if (!tester_.runner.interrupted()) note(turn.row, waited);
-  }
+  if (const std::optional<Confirmed> confirmed = result_of(turn, std::move(run));
+      confirmed && !tester_.runner.interrupted())
+    note(*confirmed);
   if (how_runs_are_made() != before) is_held_ = true;
   tester_.recorder.end_generated_run(rounds_done_, work_);
 }
 
 /// Nothing if the run does not count. Without its late nodes, a cluster may not form.
-std::optional<TestResult> Search::result_of(const Row& row, const scenario::Haste& haste, runner::Runs run) {
+std::optional<Confirmed> Search::result_of(const Turn& turn, runner::Runs run) {
+  const Row& row = turn.row;
   try {
     if (run.thrown) std::rethrow_exception(run.thrown);
   } catch (const CannotRun& error) {
@@ -151,31 +143,26 @@ std::optional<TestResult> Search::result_of(const Row& row, const scenario::Hast
     tester_.recorder.facts().unjudged = 1;
   }
   if (!run.outcome) return {};
-  std::optional<TestResult> result =
-      confirmed(row, haste, TestResult(row, tester_.subject, *std::move(run.outcome)));
-  const bool has_not_formed = result && result->fails() && row.has_late_nodes() &&
-                              result->outcome.duration == 0 && !result->is_grave();
-  return has_not_formed ? std::nullopt : result;
-}
-
-/// Repeats a run with a full ending if its short one has shown a new signature. Nothing if that run has no
-/// result.
-std::optional<TestResult> Search::confirmed(const Row& row, const scenario::Haste& haste, TestResult result) {
-  const auto is_news = [this](const verdict::Failure& bug) { return !tester_.has_seen(bug); };
-  if (result.found().waits.is_short && std::ranges::any_of(result.bugs, is_news)) return tester_.run(row);
-  return tester_.with_true_hangs(row, haste, std::move(result));
+  std::optional<Confirmed> confirmed =
+      tester_.confirmer.confirm(row, turn.request, TestResult(row, tester_.subject, *std::move(run.outcome)));
+  if (!confirmed) return {};
+  const TestResult& result = confirmed->result;
+  const bool has_not_formed =
+      result.fails() && row.has_late_nodes() && result.outcome.duration == 0 && !result.is_grave();
+  return has_not_formed ? std::nullopt : confirmed;
 }
 
 /// A run that shows only known failures has passed, if they have left a cluster to judge. A run without a
 /// verdict and without a bug does not count.
-void Search::note(const Row& row, const Waited& waited) {
-  const TestResult& result = waited.result;
+void Search::note(const Confirmed& run) {
+  const Row& row = run.row;
+  const TestResult& result = run.result;
   record::Facts& facts = tester_.recorder.facts();
-  const bool has_failed = tester_.note_bugs(row, waited);
+  const bool has_failed = tester_.note_bugs(run);
   if (!has_failed && !result.fails() && result.has_judged_a_cluster()) {
-    facts.reach = reach_of(row, waited);
-    tester_.note_pass(row, result);
-    tester_.warn(row, result);
+    facts.reach = reach_of(run);
+    tester_.note_pass(run);
+    tester_.warn(run);
   } else if (!has_failed) {
     facts.unjudged =
         result.fails() || !row.may_not_apply || result.lacks_verdict() || result.found().has_fallen ? 1 : 0;

@@ -19,6 +19,7 @@ namespace hearsay::questions {
 struct Turn {
   Row row;
   std::optional<std::uint64_t> round = {};  ///< of the search; nothing: it is a fixed row
+  RunRequest request = {};                  ///< It is set just before the run starts.
 };
 
 class Search {
@@ -43,12 +44,12 @@ class Search {
   /// this again.
   std::vector<Turn> draw(std::size_t most);
 
-  scenario::Haste haste_of(const Turn& turn) const;
+  static programs::RunEnding ending_of(const Turn& turn);
 
   /// Whether the drawn runs that are left are no longer needed. Runs call this from their threads.
   bool skips();
 
-  void take(const Turn& turn, const scenario::Haste& haste, runner::Runs run);
+  void take(const Turn& turn, runner::Runs run);
 
  private:
   std::uint64_t usual_work() const;
@@ -57,9 +58,8 @@ class Search {
 
   Row row_of(std::uint64_t round) const;
   bool is_affordable(const Row& row, std::uint64_t round) const;
-  std::optional<TestResult> result_of(const Row& row, const scenario::Haste& haste, runner::Runs run);
-  std::optional<TestResult> confirmed(const Row& row, const scenario::Haste& haste, TestResult result);
-  void note(const Row& row, const Waited& waited);
+  std::optional<Confirmed> result_of(const Turn& turn, runner::Runs run);
+  void note(const Confirmed& run);
 
   Tester& tester_;
   const TryPlan& plan_;

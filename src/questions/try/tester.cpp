@@ -19,8 +19,6 @@ namespace hearsay::questions {
 
 namespace {
 
-constexpr std::uint64_t kWorkToWait = 80'000;  // steps: some seconds of a Python program
-
 /// A fixed row explains more than a drawn run, and shrinks sooner.
 bool is_simpler(const Row& row, const Row& other) { return row.is_fixed() && !other.is_fixed(); }
 
@@ -29,71 +27,6 @@ record::Item item_of(const verdict::Failure& bug) {
 }
 
 }  // namespace
-
-/// Other programs than servers wait longer in further runs, and those verify the causes.
-scenario::Haste Tester::haste() const {
-  return subject.server() ? scenario::Haste{.is_in_search = true,
-                                            .has_short_hangs = !computes_long,
-                                            .patience = kWorkToWait}
-                          : scenario::Haste{.is_in_search = true, .trusts_causes = true};
-}
-
-std::optional<TestResult> Tester::run(const Row& row) {
-  scenario::Haste own = haste();
-  own.defers_blame = subject.server() && !row.is_fixed();
-  Memory::Loan loan(memory);
-  std::optional<TestResult> result = run_row(runner, subject, row, own, loan);
-  return result ? with_true_hangs(row, own, *std::move(result)) : std::nullopt;
-}
-
-bool Tester::are_hangs_true(const Row& row, const scenario::Haste& haste, const TestResult& result) {
-  for (const verdict::Failure& bug : result.bugs) {
-    if (!haste.has_short_hangs || !bug.is_hang() || true_hangs.contains(bug.signature())) continue;
-    runner::ProgressLine line(listener);
-    line.say_now(row.name + ": confirming a hang");
-    scenario::Haste patient = haste;
-    patient.trusts_causes = true;
-    patient.confirms_hang_of = bug.finding.node;
-    Memory::Loan loan(memory);
-    const std::optional<TestResult> again = run_row(runner, subject, row, patient, loan);
-    const auto is_same = [&bug](const measure::Finding& each) {
-      return each.flaw.kind == bug.finding.flaw.kind && each.node == bug.finding.node &&
-             each.at == bug.finding.at;
-    };
-    if (!again || std::ranges::none_of(again->found().findings, is_same)) {
-      computes_long = true;
-      return false;
-    }
-    true_hangs.insert(bug.signature());
-  }
-  return true;
-}
-
-std::optional<TestResult> Tester::with_true_hangs(const Row& row, const scenario::Haste& haste,
-                                                  TestResult result) {
-  if (are_hangs_true(row, haste, result)) return result;
-  return runner.interrupted() ? std::nullopt : run(row);
-}
-
-void Tester::learn(const TestResult& result) {
-  const measure::Waits& waits = result.found().waits;
-  for (const auto& [stem, after] : waits.mended_after)
-    mended_after[stem] = std::max(mended_after[stem], after);
-  if (waits.needed) learn_slowness(waits.needed->quiet);
-  for (const std::string& each : result.found().upheld) memory.add({measure::Lesson::Of::excuse, each});
-  for (const std::string& each : result.found().refuted) memory.add({measure::Lesson::Of::no_excuse, each});
-  for (const std::string& each : result.found().concluded) memory.add({measure::Lesson::Of::ending, each});
-}
-
-void Tester::learn_slowness(Duration needed) {
-  quiet = std::max(quiet, needed);
-  if (needed > longest_wait)
-    memory.add({measure::Lesson::Of::slowness, "", std::exchange(longest_wait, needed)}, needed);
-}
-
-Duration Tester::to_show(const std::string& stem) const {
-  return mended_after.contains(stem) ? to_show_again(mended_after.at(stem)) : kToShowAgain;
-}
 
 std::uint64_t Tester::budget_by_time(const Row& row) const {
   constexpr std::uint64_t kWorkToStart = 100'000;
@@ -105,53 +38,28 @@ std::uint64_t Tester::budget_by_time(const Row& row) const {
          row.test.versions * row.test.nodes * kWorkOfWrite;
 }
 
-void Tester::warn(const std::string& signature, const Row& row, const std::string& text, bool is_headline) {
+void Tester::warn(const std::string& signature, const Confirmed& run, const std::string& text,
+                  bool is_headline) {
   const record::Item warning = {record::Item::Of::warning, signature};
   if (recorder.example_of(warning) == nullptr)
-    recorder.explain(warning, row, {.text = text, .scenario = toml_of(row, subject)});
+    recorder.explain(warning, run.row, {.text = text, .scenario = toml_of(run.row, subject)});
   recorder.see(warning, text, is_headline);
 }
 
 /// A fixed row itself tells of lost versions.
-void Tester::warn(const Row& row, const TestResult& result) {
-  for (const verdict::Failure& failure : result.failures)
-    if (failure.warns() && (!failure.is_loss || !row.is_fixed()))
-      warn(failure.signature(), row, lead_of(row) + failure.text());
-  for (const measure::Finding& warning : result.found().findings_of(checks::kWarning))
-    warn(checks::signature_of(warning), row, lead_of(row) + warning.text);
+void Tester::warn(const Confirmed& run) {
+  for (const verdict::Failure& failure : run.result.failures)
+    if (failure.warns() && (!failure.is_loss || !run.row.is_fixed()))
+      warn(failure.signature(), run, lead_of(run.row) + failure.text());
+  for (const measure::Finding& warning : run.result.found().findings_of(checks::kWarning))
+    warn(checks::signature_of(warning), run, lead_of(run.row) + warning.text);
 }
 
-Waited Tester::wait_for(const Row& row, const TestResult& failed) {
-  const auto ends_trial = [this](const verdict::Failure& bug) {
-    return bug.is_new() && !bug.may_mend() && !plan.keeps_going;
-  };
-  learn(failed);
-  if (failed.lacking() == 0 || !trial.has_virtual_time || std::ranges::any_of(failed.bugs, ends_trial))
-    return Waited::in(failed);
-  runner::ProgressLine line(listener);
-  line.say(row.name + ": waiting longer");
-  Memory::Loan loan(memory);
-  scenario::Haste longer = {.is_in_search = true, .has_short_hangs = haste().has_short_hangs};
-  longer.defers_blame = subject.server() && !row.is_fixed();
-  Waited waited = wait_longer(runner, subject, row, failed, kWorkToWait, longer, loan);
-  Row as_waited = row;
-  if (waited.overtime) as_waited.test.quiet = waited.overtime->quiet;
-  as_waited.test.budget.reset();
-  if (!are_hangs_true(as_waited, longer, waited.result)) {
-    longer.has_short_hangs = false;
-    waited = wait_longer(runner, subject, row, failed, kWorkToWait, longer, loan);
-  }
-  learn(waited.result);
-
-  if (waited.end == Waited::End::agrees) learn_slowness(waited.overtime.value().quiet);
-  return waited;
-}
-
-void Tester::note_pass(const Row& row, const TestResult& result) {
-  note_survival(result, recorder.facts());
-  if (result.loses_versions() && !subject.promises_delivery() &&
-      (!trial.loss || is_simpler(row, trial.loss->row)))
-    trial.loss = {row, result.found().work};
+void Tester::note_pass(const Confirmed& run) {
+  note_survival(run.result, recorder.facts());
+  if (run.result.loses_versions() && !subject.promises_delivery() &&
+      (!trial.loss || is_simpler(run.row, trial.loss->row)))
+    trial.loss = {run.row, run.result.found().work};
 }
 
 void Tester::note_rare_lines(const Row& row, const TestResult& result) {
@@ -161,22 +69,18 @@ void Tester::note_rare_lines(const Row& row, const TestResult& result) {
     if (!calm_phrases.contains(phrase) && std::ranges::count(lines, phrase) == 0) lines.push_back(phrase);
 }
 
-bool Tester::has_seen(const verdict::Failure& bug) const {
-  return std::ranges::count(trial.failures, item_of(bug), &Counterexample::bug) > 0;
-}
-
 /// The runs that examine a failure keep the short quiet time, unless the program has shown that it is slow.
-Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Row& row,
-                                         const Waited& waited) const {
+Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Confirmed& run) const {
+  const Row& row = run.row;
   Counterexample failure = {.row = row,
                             .bug = item_of(bug),
                             .names_a_symptom = checks::names_only_a_symptom(bug.finding),
                             .has_untested_blame = bug.finding.has_untested_blame,
-                            .work = waited.result.found().work,
-                            .outcome = bare_copy_of(waited.result.outcome),
+                            .work = run.result.found().work,
+                            .outcome = bare_copy_of(run.result.outcome),
                             .stem = checks::stem_of(bug.finding)};
-  if (const std::optional<measure::Overtime>& overtime = waited.overtime) {
-    if (overtime->has_progress || quiet > kUsualQuiet || !bug.may_mend())
+  if (const std::optional<measure::Overtime>& overtime = run.waited) {
+    if (overtime->has_progress || confirmer.quiet() > kUsualQuiet || !bug.may_mend())
       failure.row.test.quiet = overtime->quiet;
     if (bug.may_mend()) failure.waited = overtime->quiet;
   }
@@ -214,20 +118,21 @@ void Tester::note_failure(Counterexample failure, record::Example example, bool 
 }
 
 /// With two releases, the first failure says how each does alone.
-bool Tester::note_bugs(const Row& row, const Waited& waited) {
-  std::vector<verdict::Failure> bugs = waited.result.bugs;
-  const bool has_waited = waited.end == Waited::End::fails || !trial.has_virtual_time;
+bool Tester::note_bugs(const Confirmed& run) {
+  const Row& row = run.row;
+  std::vector<verdict::Failure> bugs = run.result.bugs;
   std::erase_if(bugs, [&](const verdict::Failure& bug) {
-    return bug.may_mend() && bug.is_new() && !has_seen(bug) && !has_waited;
+    return bug.may_mend() && bug.is_new() && !confirmer.has_seen(bug) && run.end != Confirmed::End::fails;
   });
-  const bool are_all_old = std::ranges::all_of(bugs, [this](const auto& bug) { return has_seen(bug); });
+  const bool are_all_old =
+      std::ranges::all_of(bugs, [this](const auto& bug) { return confirmer.has_seen(bug); });
   for (const verdict::Failure& bug : bugs) {
-    Counterexample failure = counterexample_of(bug, row, waited);
+    Counterexample failure = counterexample_of(bug, run);
     record::Example example = {.kind = bug.is_loss && failure.has_untested_blame ? "" : bug.finding.flaw.kind,
-                               .text = lead_of(row) + what_failed(bug, waited.result),
+                               .text = lead_of(row) + what_failed(bug, run.result),
                                .why_known = bug.is_new() ? "" : subject.file.search.known.at(bug.entry)};
     example.check = check_of(bug);
-    const bool is_first = !has_seen(bug);
+    const bool is_first = !confirmer.has_seen(bug);
     if (is_first) {
       if (!subject.from.empty() && trial.failures.empty())
         example.text += "; " + how_each_does_alone(runner, subject, row);
@@ -235,9 +140,7 @@ bool Tester::note_bugs(const Row& row, const Waited& waited) {
         example.text +=
             fmt::format(". Its entry may also accept other bugs; a narrower one is: signature = {}",
                         scenario::toml_string(bug.signature()));
-      memory.add({measure::Lesson::Of::failure, bug.signature()}, to_show(failure.stem));
-      if (bug.finding.ending)
-        memory.add({measure::Lesson::Of::failure, failure.stem});  // until its stack is known
+      confirmer.remember(bug);
     }
     if (!bug.is_new()) recorder.facts().counts[{record::Item::Of::entry, bug.entry}] = 1;
     note_failure(std::move(failure), std::move(example),

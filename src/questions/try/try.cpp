@@ -17,8 +17,9 @@ Counterexample* Trial::first_new() {
 Trial try_program(runner::Runner& runner, const TryPlan& plan, record::Record& record,
                   TryListener& listener) {
   Recorder recorder(record, plan.shard.value_or(Shard{}).number, runner, listener);
-  Tester tester = {runner, plan, listener, recorder};
-  Trial& trial = tester.trial;
+  Trial trial;
+  runner::CountingRunner counting(runner, trial.effort);
+  Tester tester = {counting, plan, listener, recorder, trial};
   take_turns(tester);
   listener.advanced(1);
   const bool is_finished = tester.must_stop() || !runner.interrupted();
@@ -27,7 +28,7 @@ Trial try_program(runner::Runner& runner, const TryPlan& plan, record::Record& r
   if (is_finished) recorder.finish(tester.must_stop());
   if (recorder.has_new_failure() || !plan.warning.empty()) trial.loss.reset();
   if (trial.loss && trial.has_virtual_time && !runner.interrupted()) examine_loss(tester, *trial.loss);
-  return std::move(trial);
+  return trial;
 }
 
 }  // namespace hearsay::questions

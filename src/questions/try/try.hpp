@@ -49,10 +49,6 @@ struct Counterexample {
   std::uint64_t work = 0;               ///< of the run that failed
   std::shared_ptr<const measure::Outcome> outcome = {};  ///< of that run, until the failure is examined
   std::string stem = {};                                 ///< of the signature
-  Duration to_show = kToShowAgain;                       ///< see ShrinkPlan
-  std::set<std::string> seen = {};                       ///< See ShrinkPlan.
-  bool has_short_hangs = false;                          ///< See ShrinkPlan.
-  bool computes_long = false;                            ///< See ShrinkPlan.
   bool can_shrink = true;
   bool has_run = true;  ///< false: the cluster did not form, so the scenario throws CannotRun
 
@@ -102,6 +98,7 @@ struct Trial {
   bool has_virtual_time = false;              ///< else each run takes seconds, and there is no search
   std::vector<Counterexample> failures = {};  ///< in the order in which they came
   std::optional<Loss> loss = {};              ///< There is none after a new failure.
+  measure::Effort effort = {};                ///< It counts the runs whose results were used.
 
   /// The first failure that [[known]] does not accept; null: there is none.
   Counterexample* first_new();
@@ -118,6 +115,7 @@ inline constexpr std::uint64_t kToExamine = 400'000;  // steps of work
 /// Finds how much a failure takes, and its smallest run. It adds them to the example, and tells the listener.
 /// Without `work`, it only finds the story of the run as it is.
 void examine(runner::Runner& runner, const Subject& subject, Counterexample& failure,
-             record::Example& example, TryListener& listener, std::uint64_t work);
+             record::Example& example, TryListener& listener, std::uint64_t work,
+             const ShrinkLessons& lessons = {});
 
 }  // namespace hearsay::questions

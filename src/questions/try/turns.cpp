@@ -90,39 +90,42 @@ class Turns final : private runner::Watch {
     has_failed_ = tester_.must_stop();
     std::vector<scenario::Scenario> scenarios;
     loans_.clear();
-    for (const Turn& turn : turns_) {
-      scenario::Haste& haste = scenarios.emplace_back(scenario_of(turn.row, tester_.subject)).programs.haste;
-      haste = turn.round ? search_.value().haste_of(turn) : tester_.haste();
-      loans_.emplace_back(tester_.memory);
+    for (Turn& turn : turns_) {
+      turn.request = turn.round ? tester_.confirmer.request_for(Purpose::generated, Search::ending_of(turn))
+                                : tester_.confirmer.request_for(Purpose::fixed_test);
+      scenarios.push_back(programs::prepare(scenario_of(turn.row, tester_.subject), turn.request));
+      loans_.emplace_back(tester_.confirmer.memory());
     }
     runner::ProgressLine line(tester_.listener);
     std::size_t taken = 0;
-    const auto take = [&, computed_long = tester_.computes_long](std::size_t i, runner::Runs run) {
+    const auto take = [&, computed_long = tester_.confirmer.computes_long()](std::size_t i,
+                                                                             runner::Runs run) {
       if (loans_[i].is_outdated()) run = skips(i) ? runner::Runs() : run_again(scenarios[i]);
       if (tester_.runner.interrupted()) return false;
       taken = i + 1;
       const bool is_needed = !skips(i);
       if (is_needed && run.outcome && run.outcome->programs) work_ += run.outcome->programs->work;
-      const scenario::Haste& haste = scenarios[i].programs.haste;
+      if (is_needed) tester_.runner.count(run);
       if (!turns_[i].round)
-        rows_.take(turns_[i].row, haste, std::move(run));
+        rows_.take(turns_[i].row, turns_[i].request, std::move(run));
       else if (!has_failed_)
-        search_.value().take(turns_[i], haste, std::move(run));
+        search_.value().take(turns_[i], std::move(run));
       if (!turns_[i].round) size_done_ += turns_[i].row.size();
       has_failed_ = tester_.must_stop();
-      if (tester_.has_stopped_here() || is_time_to_shrink() || tester_.computes_long != computed_long)
+      if (tester_.has_stopped_here() || is_time_to_shrink() ||
+          tester_.confirmer.computes_long() != computed_long)
         return false;
       announce(i + 1, line);
       return true;
     };
     announce(0, line);
-    tester_.runner.run_each(scenarios, take, *this);
+    tester_.runner.uncounted().run_each(scenarios, take, *this);
     return taken;
   }
 
   runner::Runs run_again(scenario::Scenario scenario) {
-    questions::Memory::Loan loan(tester_.memory);
-    return tester_.runner.run({std::move(scenario)}, loan);
+    questions::Memory::Loan loan(tester_.confirmer.memory());
+    return tester_.runner.uncounted().run({std::move(scenario)}, loan);
   }
 
   void announce(std::size_t index, runner::ProgressLine& line) {

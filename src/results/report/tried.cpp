@@ -106,6 +106,9 @@ std::string to_json(const Tried& tried) {
   std::optional<record::Record> timeless = tried.record;  // The same search always gives the same JSON.
   if (timeless)
     for (auto& [shard, part] : timeless->parts) part.spent = 0;
+  nlohmann::ordered_json purposes;
+  for (const auto& [purpose, count] : tried.effort.by_purpose())
+    purposes[purpose] = {{"runs", count.runs}, {"work", count.work}};
   const record::Bug* const first = summary.first_new();
   return json_text(
       {{"schema", "hearsay/try/1"},
@@ -114,6 +117,7 @@ std::string to_json(const Tried& tried) {
        {"seed", summary.identity.seed},
        {"verdict", verdict::to_string(summary.verdict)},
        {"runs", summary.runs},
+       {"purposes", purposes},
        {"rows",
         array_of(summary.lines, [&](const record::Line& line) { return line_object(line, summary); })},
        {"maelstrom", tried.figures ? maelstrom_object(*tried.figures) : nlohmann::ordered_json()},

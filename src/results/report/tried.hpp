@@ -19,6 +19,7 @@ struct Tried {
   std::optional<record::Record> record = {};              ///< Only `try` has one.
   std::vector<record::Trend> trends = {};                 ///< They come from a file of nights.
   std::optional<measure::MaelstromFigures> figures = {};  ///< They are those of the last seed of `test`.
+  measure::Effort effort = {};  ///< It counts the runs that this command of `try` has made.
 
   const char* command() const { return record ? "try" : "test"; }
 };

@@ -1,0 +1,48 @@
+#pragma once
+
+#include "measure/effort.hpp"
+#include "runner/runner.hpp"
+
+namespace hearsay::runner {
+
+/// Passes jobs on to another runner, and sums the effort of the results that its caller takes.
+class CountingRunner final : public Runner {
+ public:
+  /// Both must outlive this object.
+  CountingRunner(Runner& next, measure::Effort& effort) : next_(next), effort_(effort) {}
+
+  /// For a caller that may discard a result. It calls `count` for the others.
+  Runner& uncounted() { return next_; }
+
+  void count(const Runs& runs) {
+    if (runs.outcome && runs.outcome->programs) effort_ += runs.outcome->programs->effort;
+  }
+
+  Runs run(const Job& job, Watch& watch) override {
+    Runs runs = next_.run(job, watch);
+    count(runs);
+    return runs;
+  }
+
+  void run_each(const std::vector<scenario::Scenario>& scenarios, const Take& take, Watch& watch) override {
+    const auto count_and_take = [&](std::size_t index, Runs runs) {
+      count(runs);
+      return take(index, std::move(runs));
+    };
+    next_.run_each(scenarios, count_and_take, watch);
+  }
+
+  /// The rows of a grid do not count.
+  void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs, const Keep& keep,
+                RowWatch& watch) override {
+    next_.run_grid(rows, runs, keep, watch);
+  }
+
+  bool interrupted() override { return next_.interrupted(); }
+
+ private:
+  Runner& next_;
+  measure::Effort& effort_;
+};
+
+}  // namespace hearsay::runner
