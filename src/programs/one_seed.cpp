@@ -94,16 +94,10 @@ class BufferedRun final : private engine::Observer, private measure::EventSink {
 
   /// Completes the signatures of its findings, and tests their blame.
   void explain(engine::Observer& observer) {
-    SecondRuns stacks(scenario_, unobserved_runs(observer, true, open_until_));
-    stacks.add_stacks(found().findings);
-    stacks.report(found());
-    if (scenario_.programs.haste.trusts_causes) return;
-    scenario::Scenario as_patient = scenario_;
-    if (const std::optional<measure::Overtime>& waited = found().waits.outlasted)
-      as_patient.clients.quiet = waited->quiet;
-    SecondRuns causes(as_patient, unobserved_runs(observer, true, open_until_));
-    causes.verify_causes(observer, found().findings);
-    causes.report(found());
+    SecondRuns controls(scenario_, unobserved_runs(observer, true, open_until_));
+    controls.add_stacks(found().findings);
+    if (!scenario_.programs.haste.trusts_causes) controls.verify_causes(observer, found().findings);
+    controls.report(found());
   }
 
   /// Tells the observer what happened.

@@ -60,8 +60,8 @@ constexpr auto kPurposes = [] {
       {"calm_writers",   yardstick, yes,   no,    no,      no,   no,    no},
       {"calm_writes",    yardstick, yes,   no,    no,      no,   no,    no},
       {"calm_reads",     yardstick, yes,   no,    no,      no,   no,    no},
-      {"without_excuse", variation, yes,   same,  no,      no,   no,    no},
-      {"without_blamed", variation, yes,   same,  no,      no,   no,    no},
+      {"without_excuse", variation, yes,   same,  same,    no,   no,    no},
+      {"without_blamed", variation, yes,   same,  same,    no,   no,    no},
       {"stacks",         repeat,    yes,   same,  same,    same, same,  same},
   });
   // clang-format on
