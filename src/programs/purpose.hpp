@@ -15,7 +15,8 @@
 //    (checks/patience.hpp). A server waits on in the same run. A read may repair a Maelstrom program, so that
 //    runs again with a longer quiet time (questions/try/confirm.cpp). Outside of a search, it gets one such
 //    run (one_seed.cpp).
-//    A control run has the patience of the run that it tests.
+//    A control run has the patience of the run that it tests. A saved scenario gets the longest quiet time
+//    that its run or a control run has needed.
 // 3. Shortcuts. A generated run or a candidate may end after a short stretch, or once a failure that the
 // search
 //    knows has lasted long enough (checks/wait.hpp). A run of a search has a short bound for a hang. Nothing

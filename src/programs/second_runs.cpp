@@ -49,7 +49,11 @@ Duration length_with_faults(const Scenario& scenario) {
 
 }  // namespace
 
-void SecondRuns::report(measure::Programs& found) const { found.effort += effort_; }
+void SecondRuns::report(measure::Programs& found) const {
+  found.effort += effort_;
+  for (const auto& [changes, result] : answers_)
+    found.waits.of_controls = std::max(found.waits.of_controls, result.quiet);
+}
 
 OneRun SecondRuns::run(const Scenario& prepared) {
   OneRun made = run_(prepared);
@@ -123,7 +127,9 @@ std::string SecondRuns::why_blind() {
 
 checks::ControlResult SecondRuns::control(const Scenario& prepared) try {
   measure::Programs found = run(prepared).outcome.programs.value();
-  return {.has_run = true, .findings = std::move(found.findings)};
+  return {.has_run = true,
+          .quiet = found.waits.needed ? found.waits.needed->quiet : 0,
+          .findings = std::move(found.findings)};
 } catch (const CannotRun&) {
   return {};
 }

@@ -27,6 +27,7 @@ struct ControlResult {
   enum class Answer : std::uint8_t { same_failure, failure_gone, unknown };
 
   bool has_run = false;
+  Duration quiet = 0;  ///< The run needed this quiet time, if it waited longer.
   std::vector<measure::Finding> findings = {};
 
   /// Returns the finding with the same symptom, or null. It prefers one with the same mark.

@@ -20,6 +20,16 @@ std::optional<measure::Overtime> overtime_in(const TestResult& result) {
   return result.lacking() == 0 ? result.found().waits.needed : result.found().waits.outlasted;
 }
 
+/// Plain `run` has no patience, so the row gets the longest wait of its rounds and of its control runs.
+void give_needed_quiet(Confirmed& run) {
+  const measure::Waits& waits = run.result.found().waits;
+  const Duration needed = std::max(
+      {run.waited ? run.waited->quiet : 0, waits.needed ? waits.needed->quiet : 0, waits.of_controls});
+  if (needed <= run.row.quiet()) return;
+  run.row.test.quiet = needed;
+  run.row.test.budget.reset();
+}
+
 }  // namespace
 
 std::optional<Confirmed> Confirmer::confirm(const Row& row, RunRequest request, TestResult first) {
@@ -39,6 +49,7 @@ std::optional<Confirmed> Confirmer::confirm(const Row& row, RunRequest request, 
     if (confirmed.waited && confirmed.result.lacking() == 0) learn_slowness(confirmed.waited->quiet);
   }
   confirmed.end = end_of(confirmed);
+  give_needed_quiet(confirmed);
   return confirmed;
 }
 
@@ -163,6 +174,7 @@ void Confirmer::learn(const TestResult& result) {
   for (const auto& [stem, after] : found.waits.mended_after)
     mended_after_[stem] = std::max(mended_after_[stem], after);
   if (found.waits.needed) learn_slowness(found.waits.needed->quiet);
+  learn_slowness(found.waits.of_controls);
   for (const std::string& each : found.upheld) memory_.add({measure::Lesson::Of::excuse, each});
   for (const std::string& each : found.refuted) memory_.add({measure::Lesson::Of::no_excuse, each});
   for (const std::string& each : found.concluded) memory_.add({measure::Lesson::Of::ending, each});

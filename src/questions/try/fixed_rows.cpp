@@ -304,7 +304,7 @@ std::optional<Confirmed> FixedRows::run_aimed(const Confirmed& first) {
         fmt::format(". The fault lasted {}, since no node noticed one of {}", format_duration(length),
                     format_duration(row.test.steps[0].length().value_or(0)));
   }
-  row.test.budget = 4 * std::max(row.test.budget.value_or(0), missed.found().work);
+  row.test.budget = 4 * std::max(first.before_wait.scenario.clients.budget.value_or(0), missed.found().work);
   row.test.quiet = std::max(row.quiet(), tester_.confirmer.quiet());
   for (search::Step& step : row.test.steps) step.set_length(std::max(step.length().value_or(0), length));
   return tester_.confirmer.test(row, Purpose::fixed_test);
@@ -345,14 +345,13 @@ record::Test FixedRows::judge(Confirmed run) {
 }
 
 /// A row whose fault has nothing to break is no pass, but it leaves the verdict alone.
-record::Test FixedRows::judge_held(Confirmed run) {
-  Row& row = run.row;
+record::Test FixedRows::judge_held(const Confirmed& run) {
+  const Row& row = run.row;
   const TestResult& result = run.result;
   const bool is_late = run.waited.has_value();
   const std::vector<measure::Evidence>& faults = result.outcome.faults;
   const bool has_hit =
       std::ranges::any_of(faults, [](const measure::Evidence& fault) { return fault.hit > 0; });
-  if (is_late) row.test.quiet = run.waited->quiet;
   tester_.note_bugs(run);
   if (!result.is_judged() || result.found().busy) {
     const bool decides =

@@ -43,7 +43,7 @@ class FixedRows {
   void judge_refused(const Row& row, const std::exception_ptr& thrown);
   std::optional<Confirmed> run_aimed(const Confirmed& first);
   record::Test judge(Confirmed run);
-  record::Test judge_held(Confirmed run);
+  record::Test judge_held(const Confirmed& run);
   std::string how_it_held_late(const Confirmed& run) const;
 
   Tester& tester_;

@@ -79,10 +79,10 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
                             .work = run.result.found().work,
                             .outcome = bare_copy_of(run.result.outcome),
                             .stem = checks::stem_of(bug.finding)};
-  if (const std::optional<measure::Overtime>& overtime = run.waited) {
-    if (overtime->has_progress || confirmer.quiet() > kUsualQuiet || !bug.may_mend())
-      failure.row.test.quiet = overtime->quiet;
-    if (bug.may_mend()) failure.waited = overtime->quiet;
+  if (run.waited && bug.may_mend()) {
+    failure.waited = row.quiet();
+    if (!run.waited->has_progress && confirmer.quiet() <= kUsualQuiet)
+      failure.row.test.quiet = run.before_wait.scenario.clients.quiet;
   }
 
   if (std::ranges::count(demands_of(subject, !row.test.steps.empty()), bug.figure) > 0)
