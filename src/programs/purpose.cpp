@@ -31,6 +31,7 @@ struct PurposeRow {
   Cell ends_at_failure;
   Cell trusts_causes;
   Cell defers_blame;
+  Cell reuses_answers;
 };
 
 constexpr auto kPurposes = [] {
@@ -38,31 +39,31 @@ constexpr auto kPurposes = [] {
   using enum Relation;
   // clang-format off
   return std::to_array<PurposeRow>({
-      // name            relation   second search patience ends  causes defers
-      {"plain",          own,       no,    no,    no,      no,   no,    no},
-      {"calm_test",      own,       no,    yes,   server,  no,   no,    no},
-      {"fixed_test",     own,       no,    yes,   server,  no,   other, no},
-      {"generated",      own,       no,    yes,   server,  yes,  other, server},
-      {"full_ending",    own,       no,    yes,   server,  no,   other, server},
-      {"confirm_hang",   repeat,    no,    same,  same,    same, yes,   same},
-      {"longer_wait",    own,       no,    same,  no,      no,   no,    same},
-      {"one_release",    own,       no,    no,    no,      no,   no,    no},
-      {"original",       own,       no,    yes,   no,      no,   no,    no},
-      {"original_loss",  own,       no,    yes,   no,      no,   yes,   no},
-      {"candidate",      own,       no,    yes,   no,      yes,  yes,   no},
-      {"smallest",       own,       no,    yes,   no,      no,   no,    no},
-      {"smallest_hang",  own,       no,    yes,   no,      yes,  no,    no},
-      {"nearest_pass",   own,       yes,   no,    no,      yes,  no,    no},
-      {"untimed",        repeat,    same,  same,  same,    same, same,  same},
-      {"longer_quiet",   repeat,    same,  same,  same,    same, same,  same},
-      {"replay",         repeat,    same,  same,  same,    same, same,  same},
-      {"calm_traffic",   yardstick, yes,   no,    no,      no,   no,    no},
-      {"calm_writers",   yardstick, yes,   no,    no,      no,   no,    no},
-      {"calm_writes",    yardstick, yes,   no,    no,      no,   no,    no},
-      {"calm_reads",     yardstick, yes,   no,    no,      no,   no,    no},
-      {"without_excuse", variation, yes,   same,  same,    no,   no,    no},
-      {"without_blamed", variation, yes,   same,  same,    no,   no,    no},
-      {"stacks",         repeat,    yes,   same,  same,    same, same,  same},
+      // name            relation   second search patience ends  causes defers  reuses
+      {"plain",          own,       no,    no,    no,      no,   no,    no,     no},
+      {"calm_test",      own,       no,    yes,   server,  no,   no,    no,     no},
+      {"fixed_test",     own,       no,    yes,   server,  no,   other, no,     no},
+      {"generated",      own,       no,    yes,   server,  yes,  other, server, yes},
+      {"full_ending",    own,       no,    yes,   server,  no,   other, server, yes},
+      {"confirm_hang",   repeat,    no,    same,  same,    same, yes,   same,   same},
+      {"longer_wait",    own,       no,    same,  no,      no,   no,    same,   same},
+      {"one_release",    own,       no,    no,    no,      no,   no,    no,     no},
+      {"original",       own,       no,    yes,   no,      no,   no,    no,     no},
+      {"original_loss",  own,       no,    yes,   no,      no,   yes,   no,     no},
+      {"candidate",      own,       no,    yes,   no,      yes,  yes,   no,     no},
+      {"smallest",       own,       no,    yes,   no,      no,   no,    no,     no},
+      {"smallest_hang",  own,       no,    yes,   no,      yes,  no,    no,     no},
+      {"nearest_pass",   own,       yes,   no,    no,      yes,  no,    no,     no},
+      {"untimed",        repeat,    same,  same,  same,    same, same,  same,   same},
+      {"longer_quiet",   repeat,    same,  same,  same,    same, same,  same,   same},
+      {"replay",         repeat,    same,  same,  same,    same, same,  same,   same},
+      {"calm_traffic",   yardstick, yes,   no,    no,      no,   no,    no,     no},
+      {"calm_writers",   yardstick, yes,   no,    no,      no,   no,    no,     no},
+      {"calm_writes",    yardstick, yes,   no,    no,      no,   no,    no,     no},
+      {"calm_reads",     yardstick, yes,   no,    no,      no,   no,    no,     no},
+      {"without_excuse", variation, yes,   same,  same,    no,   no,    no,     no},
+      {"without_blamed", variation, yes,   same,  same,    no,   no,    no,     no},
+      {"stacks",         repeat,    yes,   same,  same,    same, same,  same,   same},
   });
   // clang-format on
 }();
@@ -90,6 +91,7 @@ scenario::Scenario prepare(scenario::Scenario scenario, const RunRequest& reques
                          (before.has_short_hangs && (repeats || row.relation == Relation::variation)),
       .confirms_hang_of = request.hung_node,
       .defers_blame = value(row.defers_blame, before.defers_blame),
+      .reuses_answers = value(row.reuses_answers, before.reuses_answers),
       .ends_once_settled = repeats ? before.ends_once_settled : request.ending != RunEnding::full,
       .waits_for_news = repeats ? before.waits_for_news : request.ending == RunEnding::brief_unless_news,
       .ends_at_failure = value(row.ends_at_failure, before.ends_at_failure),

@@ -58,6 +58,9 @@ struct Haste {
   /// rest.
   bool defers_blame = false;
 
+  /// The answer of an earlier run's control run stands in for its own.
+  bool reuses_answers = false;
+
   /// The run has a short ending: it ends as soon as the cluster has settled, as a round does. It misses what
   /// only comes later, and it neither warns of what nodes still lack, nor counts that.
   bool ends_once_settled = false;

@@ -144,9 +144,9 @@ void apply_excuses(const scenario::Scenario& scenario, measure::Memory& memory,
     if (haste.ends_at_failure && lesson_on(finding, memory) &&
         memory.recall({measure::Lesson::Of::no_excuse, lesson.signature}))
       continue;
-    const bool is_tested =
-        failing.contains(finding.figure) &&
-        (haste.wanted.empty() ? !memory.recall(lesson) : has_signature(finding, haste.wanted));
+    const bool is_tested = failing.contains(finding.figure) &&
+                           (haste.wanted.empty() ? !(haste.reuses_answers && memory.recall(lesson))
+                                                 : has_signature(finding, haste.wanted));
     using Answer = ControlResult::Answer;
     const Answer answer = is_tested ? run_without(valid).answer_on(finding) : Answer::unknown;
     if (answer == Answer::same_failure) {
