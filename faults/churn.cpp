@@ -156,6 +156,7 @@ Kind churn() {
                 .ramps = {kRestart},
                 .effect = Effect::stops},
       .takes_down = [](const scenario::Fault&) { return Takedown::How::kill; },
+      .blocks = true,
       .instruction = "Kill and restart {nodes} at random times",
       .on_nodes = new_fault<Churn>};
 }

@@ -106,6 +106,7 @@ Kind dns() {
       .milder = {{"delay", Duration{0}}},
       .outlasts = [](const scenario::Fault& rule, NodeId) { return name_fault_of(rule).delay; },
       .why_not_elsewhere = "other nodes look up no names",
+      .blocks = true,
       .instruction = "Disturb the lookups of DNS on {from}",
       .narration = "the lookups of DNS on {from} are disturbed",
       .on_nodes = new_fault<Dns>};

@@ -161,6 +161,8 @@ struct Kind {
                                            const scenario::Scenario& scenario) = nullptr;
   /// Why it does not work in the worlds that its declaration lacks; may be empty.
   std::string_view why_not_elsewhere = {};
+  /// While it lasts, it stops some node, link or name from working at all.
+  bool blocks = false;
   /// What a rule does, as an instruction for a report. {name} stands for a parameter, or for a word of
   /// `Wording::in`. Empty: the summary does.
   std::string_view instruction = {};

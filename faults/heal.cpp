@@ -95,4 +95,17 @@ bool has_no_end(const scenario::Fault& fault) {
   return is_lasting(fault) && (fault.window.length == kNever || fault.window.every != 0);
 }
 
+bool is_steady(const scenario::Fault& fault, const scenario::Scenario& scenario) {
+  const auto ends_it = [&](const scenario::Fault& other) {
+    return other.effect == Effect::settles && other.window.at >= fault.window.at;
+  };
+  if (!is_lasting(fault) || fault.window.length != kNever || std::ranges::any_of(scenario.faults, ends_it))
+    return false;
+  const double probability = fault.has("probability")                   ? fault.get<double>("probability")
+                             : fault.ramp && fault.ramps("probability") ? fault.ramp->to
+                                                                        : 0;
+  const bool destroys_all = probability >= 1 && (fault.may_drop() || fault.effect == Effect::damages);
+  return !destroys_all && !kind_of(fault).blocks;
+}
+
 }  // namespace hearsay::faults

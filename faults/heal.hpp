@@ -19,4 +19,8 @@ std::optional<Outage> outage(const scenario::Scenario& scenario);
 /// Whether a fault that lasts stays open to the end, or opens again and again.
 bool has_no_end(const scenario::Fault& fault);
 
+/// Whether a fault is part of the network: it is open until the recovery period, and leaves the cluster able
+/// to work. Bounds on recovery do not wait for its end.
+bool is_steady(const scenario::Fault& fault, const scenario::Scenario& scenario);
+
 }  // namespace hearsay::faults

@@ -75,6 +75,7 @@ Kind hold() {
       },
       .delay_keys = {"for", "until"},
       .why_not_elsewhere = "for a model, use \"delay\" or \"reorder\"",
+      .blocks = true,
       .instruction = "Hold back the messages",
       .narration = "the network holds back the messages",
       .on_messages = new_fault<Hold>};

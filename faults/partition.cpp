@@ -207,6 +207,7 @@ Kind partition() {
                 .effect = Effect::separates},
       .drawings = drawings_of_partition(),
       .milder = {{"how", "silent"}},
+      .blocks = true,
       .instruction = "Cut the network between {between}",
       .narration = "the network is cut between {between}",
       .on_messages = new_fault<Partition>};

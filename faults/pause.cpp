@@ -35,6 +35,7 @@ Kind pause() {
                 .lasting = true,
                 .effect = Effect::pauses},
       .drawings = drawings_of_pause(),
+      .blocks = true,
       .instruction = "Freeze {nodes}",
       .narration = "{nodes} {is} frozen",
       .on_nodes = new_fault<Pause>};

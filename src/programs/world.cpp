@@ -5,6 +5,7 @@
 
 #include "base/shown.hpp"
 #include "engine/finish.hpp"
+#include "faults/heal.hpp"
 #include "faults/kinds.hpp"
 #include "faults/played.hpp"
 #include "faults/restarts.hpp"
@@ -176,8 +177,11 @@ void World::note_cuts() {
 void World::note_windows() {
   if (!scenario_.programs.server) return;
   next_window_ = network_.faults().next_window(now());
-  if (const std::set<Fate> open = network_.faults().lasting_at(now()); std::exchange(open_, open) != open)
-    history_.add(history::OpenFaults{now(), open});
+  history::OpenFaults open = {now(), network_.faults().lasting_at(now())};
+  if (std::exchange(open_, open.faults) == open.faults) return;
+  for (const Fate fault : open_)
+    if (faults::is_steady(scenario_.faults.at(fault - 1U), scenario_)) open.steady.insert(fault);
+  history_.add(open);
 }
 
 void World::count_exposed_traffic() {

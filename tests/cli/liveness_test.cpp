@@ -37,6 +37,10 @@ class Liveness : public WithServers {
   }
 
   Ended run(const std::string& scenario) const { return command("run", scenario, {"--repeat", "1"}); }
+
+  nlohmann::json figures_of(const std::string& scenario) const {
+    return result_of(scenario, {"--repeat", "1"})["programs"]["figures"];
+  }
 };
 
 TEST_F(Liveness, NewWritesThatNeverArriveWarnInRun) {
@@ -216,6 +220,13 @@ TEST_F(Liveness, CoverageKeepsTheCountersOfEachNodeAndRun) {
       node + "'\ncoverage = 'counters'\ninvariants.well = { run = 'true' }\n";
   for (int i = 0; i < 2; ++i) EXPECT_EQ(run(scenario).exit_code, 0);
   EXPECT_EQ(std::distance(std::filesystem::directory_iterator(folder_.path("counters")), {}), 4);
+}
+
+TEST_F(Liveness, ASteadyFaultDoesNotStopTheClockOfABound) {
+  const std::string keys =
+      "env.REPAIR = '8'\n" + serving("within = '3s'") + kMembers + fault("lag", "delay", "delay = '10ms'");
+  EXPECT_GT(figures_of(server("", keys + cut()))["late_invariants"], 0);
+  EXPECT_EQ(figures_of(server("", keys))["late_invariants"], nullptr);
 }
 
 }  // namespace

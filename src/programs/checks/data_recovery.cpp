@@ -41,7 +41,8 @@ class DataRecovery final : public Check {
   }
 
   void conclude(measure::Programs& found) const override {
-    if (calm_since() == kNever) return found.cannot_judge(kDataRecovery, "no fault has ended");
+    if (calm_since() == kNever)
+      return found.cannot_judge(kDataRecovery, history_.disturbances().why_never_calm());
     if (holdings_.acknowledged() == 0 || holdings_.write(0).asked >= calm_since())
       return found.cannot_judge(kDataRecovery, "no node acknowledged a version before the faults ended");
     const bool stays_wrong = std::ranges::any_of(found.findings, [](const measure::Finding& each) {

@@ -110,7 +110,8 @@ class TimedInvariants final : public Check {
     for (const auto& [asked, at] : decided_) {
       const std::string bound = bound_of_invariant(asked.first);
       if (start() == kNever || !history_.is_up(asked.second)) {
-        bounds_.miss(bound, start() == kNever ? "no fault has ended" : "its nodes are down");
+        bounds_.miss(bound,
+                     start() == kNever ? history_.disturbances().why_never_calm() : "its nodes are down");
       } else if (is_open(asked)) {
         why_unsure_ =
             fmt::format("the quiet time was over before the bound of the invariant {}", quote(asked.first));

@@ -8,6 +8,7 @@ void Disturbances::observe(const Record& record) {
   has_begun_ |= enters(record, Phase::load);
   if (const auto* change = std::get_if<NodeChange>(&record); change != nullptr && has_begun_) take(*change);
   if (const auto* windows = std::get_if<OpenFaults>(&record)) {
+    steady_.insert(windows->steady.begin(), windows->steady.end());
     for (const Fate step : open_) note(step, windows->at);
     open_ = windows->faults;
     for (const Fate step : open_) note(step, windows->at);
@@ -30,6 +31,15 @@ void Disturbances::take(const NodeChange& change) {
     away_.insert(change.node);
   else if (change.what == What::ready || change.goes_down())
     away_.erase(change.node);
+}
+
+void Disturbances::note(Fate step, Tick at) {
+  changed_[step] = at;
+  if (!steady_.contains(step)) last_ = at;
+}
+
+Tick Disturbances::calm_since() const {
+  return last_ != kEver && away_.empty() && std::ranges::includes(steady_, open_) ? last_ : kNever;
 }
 
 bool Disturbances::is_acting(const Which& which) const {

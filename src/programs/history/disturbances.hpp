@@ -18,11 +18,18 @@ class Disturbances {
 
   void observe(const Record& record);
 
-  bool has_any() const { return last_ != kEver; }
+  bool has_any() const { return !changed_.empty(); }
   bool has_open_window() const { return !open_.empty(); }
 
-  /// Returns when the last step ended. That is kNever while one acts, and before the first one.
-  Tick calm_since() const { return has_any() && open_.empty() && away_.empty() ? last_ : kNever; }
+  /// Returns when the last step ended. That is kNever while one acts, and before the first one. A steady
+  /// fault is part of the network, and does not count.
+  Tick calm_since() const;
+
+  /// Says why `calm_since` is kNever in the end.
+  const char* why_never_calm() const {
+    return steady_.empty() ? "no fault has ended"
+                           : R"(no fault has ended; one without "for" or "until" is part of the network)";
+  }
 
   /// Whether one of these steps acts now.
   bool is_acting(const Which& which) const;
@@ -32,10 +39,11 @@ class Disturbances {
 
  private:
   void take(const NodeChange& change);
-  void note(Fate step, Tick at) { changed_[step] = last_ = at; }
+  void note(Fate step, Tick at);
 
   bool has_begun_ = false;
   std::set<Fate> open_;
+  std::set<Fate> steady_;
   std::set<NodeId> away_;          // These nodes are leaving, starting, or down until their restart.
   std::set<NodeId> down_;          // These have no program.
   std::map<NodeId, Fate> causes_;  // This step has last changed each node.

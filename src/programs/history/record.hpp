@@ -163,6 +163,7 @@ struct Calm {
 struct OpenFaults {
   Tick at;
   std::set<Fate> faults;
+  std::set<Fate> steady = {};  ///< Those of them that are part of the network.
 };
 
 /// A node shows one of the writes that came after the last read.
