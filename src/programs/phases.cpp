@@ -113,7 +113,7 @@ class Phases : private AfterTheRead {
 
   OneRun run_all() {
     run_phases({&Phases::start, &Phases::load, &Phases::heal, &Phases::wait, &Phases::read,
-                &Phases::complete_stretch});
+                &Phases::look_again, &Phases::end_read, &Phases::complete_stretch});
     const bool is_whole = goes_on();
     std::string why_blind = is_whole ? world_.client().why_blind() : "";
 
@@ -254,16 +254,22 @@ class Phases : private AfterTheRead {
 
   /// Waits until all has been well for the last stretch, at most for the quiet time.
   void wait_and_watch() {
-    const Tick began = now();
-    watched_until_ = began + scenario_.clients.watch.value_or(0);
-    world_.history().add(history::PhaseChange{began, history::Phase::wait});
+    watched_until_ = now() + scenario_.clients.watch.value_or(0);
+    wait_began_ = now();
+    world_.history().add(history::PhaseChange{now(), history::Phase::wait});
     world_.begin_stretch();
+    watch_until_right(pace_.quiet);
+  }
+
+  /// `quiet` counts from the end of the faults.
+  void watch_until_right(Duration quiet) {
+    const Tick began = wait_began_;
     const auto may_end = [&] {
       if (scenario_.faults.empty() && world_.client().is_blind()) return Tick{0};
       const Tick settles = world_.settles();
       return settles == kNever ? kNever : std::max(settles, world_.right_since() + pace_.stays_right);
     };
-    checks::Wait wait(haste_, observer_, pace_.quiet, began - round_began_);
+    checks::Wait wait(haste_, observer_, quiet, began - round_began_);
     measure::Waits& waits = world_.found().waits;
     const auto is_over = [&] { return !goes_on() || now() >= std::min(began + wait.quiet(), may_end()); };
     for (std::uint64_t looks = 1; !is_over(); ++looks) {
@@ -276,9 +282,23 @@ class Phases : private AfterTheRead {
       waits.is_short =
           haste_.ends_once_settled && has_settled && !world_.checks().needs_full_ending(observer_);
       if (waits.is_short || wait.repeats()) end_early();
-      if (has_ended_early_ || (wait.quiet() > pace_.quiet && wait.is_right_for(pace_.stays_right))) break;
+      if (has_ended_early_ || (wait.quiet() > quiet && wait.is_right_for(pace_.stays_right))) break;
     }
     wait.report(waits);
+    has_time_left_ = now() < began + wait.quiet() && !wait.repeats();
+  }
+
+  /// A failure that shows only at the last look has had no time to mend. So it gets one more quiet time.
+  void look_again() {
+    const Duration stretch = transport_of(scenario_).pace(scenario_).stays_right;
+    const checks::Checks& checks = world_.checks();
+    if (stretch == 0 || pace_.quiet == 0 || world_.client().is_blind() ||
+        !(has_time_left_ || checks.has_fresh_complaint(now(), stretch)) || checks.open().failures.empty())
+      return;
+    has_ended_early_ = false;
+    pace_.stays_right = stretch;
+    watch_until_right(now() - wait_began_ + pace_.quiet);
+    if (goes_on()) read();
   }
 
   void heal() { world_.heal(); }
@@ -316,8 +336,9 @@ class Phases : private AfterTheRead {
       await(workload::kClientWaits, [&] { return client.has_last_answers() ? 0 : kNever; });
       world_.found().busy |= !world_.cluster().is_virtual() && now() - asked > kBusy;
     }
-    if (goes_on()) client.end_last_read();
   }
+
+  void end_read() { world_.client().end_last_read(); }
 
   /// A check may have become content only just before the quiet time was over. The run goes on until it has
   /// stayed so for the whole stretch. If it complains again, the run ends at that moment.
@@ -340,6 +361,8 @@ class Phases : private AfterTheRead {
   Duration idle_ = workload::idle_time(scenario_);
   Duration between_looks_ = std::min(scenario_.clients.recheck.value_or(kSecond), kSecond);  // of a wait
   Tick round_began_ = 0;
+  Tick wait_began_ = 0;
+  bool has_time_left_ = false;  // The last wait has ended early, since the cluster was right.
   Tick watched_until_ = 0;
   std::uint64_t work_before_round_ = 0;
   Usages usages_;

@@ -9,7 +9,8 @@
 //
 // 1. The quiet time. After its faults, and between two rounds, a run waits until the cluster has been right
 // for a
-//    stretch of time, but at most for its quiet time (phases.cpp).
+//    stretch of time, but at most for its quiet time (phases.cpp). If the cluster was right, and is wrong at
+//    the last look, it gets one more quiet time.
 // 2. Patience. In a search, a new failure that outlasts the quiet time gets five minutes. It gets more while
 //    the cluster makes progress, while that is cheap, or if the program was slow before
 //    (checks/patience.hpp). A server waits on in the same run. A read may repair a Maelstrom program, so that

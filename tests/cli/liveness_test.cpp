@@ -229,5 +229,17 @@ TEST_F(Liveness, ASteadyFaultDoesNotStopTheClockOfABound) {
   EXPECT_EQ(figures_of(server("", keys))["late_invariants"], nullptr);
 }
 
+// The second look at the invariant is the last one of the run, and the first bad one.
+TEST_F(Liveness, ABadLastLookGetsAWait) {
+  const auto broken = [&](const std::string& last_bad_look) {
+    return figures_of(server("",
+                             "invariants.serving = { run = 'echo >>{dir}/looks; looks=$(wc -l <{dir}/looks); "
+                             "test $looks = 1 -o $looks -gt " +
+                                 last_bad_look + "', every = '8s' }\n" + cut()))["broken"];
+  };
+  EXPECT_EQ(broken("2"), 0);
+  EXPECT_EQ(broken("1000"), 3);
+}
+
 }  // namespace
 }  // namespace hearsay::cli

@@ -35,10 +35,20 @@ bool Checks::are_timing() const {
 
 void Checks::look(Tick now) {
   for (Entry& entry : all_)
-    if (entry.check->settles() != kNever)
+    if (entry.check->settles() != kNever) {
       entry.content_since = std::min(entry.content_since, now);
-    else if (std::exchange(entry.content_since, kNever) != kNever)
+    } else if (entry.content_since != kNever) {
+      entry.was_content_for = now - std::exchange(entry.content_since, kNever);
+      entry.relapsed_at = now;
       ++relapses_;
+    }
+}
+
+bool Checks::has_fresh_complaint(Tick now, Duration stretch) const {
+  return std::ranges::any_of(all_, [&](const Entry& entry) {
+    return entry.content_since == kNever && entry.was_content_for >= stretch &&
+           entry.relapsed_at > now - stretch;
+  });
 }
 
 void Checks::forget_stretches() {

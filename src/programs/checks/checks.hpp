@@ -47,6 +47,9 @@ class Checks {
   /// How often a check was content, and then no longer.
   std::uint64_t relapses() const { return relapses_; }
 
+  /// Whether a check has complained for less than `stretch`, after it had been content for at least as long.
+  bool has_fresh_complaint(Tick now, Duration stretch) const;
+
   /// Judges all that would be wrong if the run ended now.
   Rulings judge_now() const;
 
@@ -81,6 +84,8 @@ class Checks {
     const Kind* kind;
     std::unique_ptr<Check> check;
     Tick content_since = kNever;
+    Tick relapsed_at = kEver;
+    Duration was_content_for = 0;  // before that relapse
   };
 
   void conclude(measure::Programs& found) const;
