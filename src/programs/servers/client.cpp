@@ -112,6 +112,8 @@ void ServerClient::act(NodeId node, const std::string& action, std::optional<Nod
 
 std::uint64_t ServerClient::work() {
   operator_.repeat_joins();
+  if (members_ && !history_.is_any_starting())  // The name may be that of a node that is starting.
+    for (const std::string& name : members_->take_unknown_names()) startup_.identifier().look_up(name);
   bounds_.work();
   for (Invariant& invariant : invariants_) invariant.work();
   for (Watcher* watcher : watchers_) watcher->act();
@@ -234,11 +236,12 @@ void ServerClient::ask_again() {
 
 void ServerClient::ask_last() {
   ask_again();
+  if (members_) startup_.identifier().ask_again();
   if (versions_) versions_->ask_last();
 }
 
 bool ServerClient::has_last_answers() const {
-  return std::ranges::all_of(watchers_, &Watcher::is_current) &&
+  return std::ranges::all_of(watchers_, &Watcher::is_current) && !startup_.identifier().is_asking_again() &&
          (!versions_ || (!versions_->has_open_writes() && versions_->mute().empty())) &&
          (!statements_ || statements_->mute().empty());
 }

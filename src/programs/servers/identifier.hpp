@@ -1,8 +1,9 @@
 #pragma once
 
-// Learns the identity of each node after each start.
+// Learns the identity of each node after each start, and when a running node takes a new one.
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -26,6 +27,13 @@ class Identifier {
   /// Asks a node that has not told its identity, unless it was asked only just now.
   void ask(NodeId node);
 
+  /// Some node lists a member by this name, which no node is known to have. A running node may have taken it.
+  void look_up(const std::string& name);
+
+  /// Asks each node that is up for its identity again, unless its log tells that.
+  void ask_again();
+  bool is_asking_again() const;
+
   /// Returns when `ask` would next ask a node again.
   Tick next() const;
 
@@ -37,14 +45,19 @@ class Identifier {
     Tick again = 0;  // It is kNever while a request is open.
     std::string failure = {};
     scenario::LineWindow window = {};
+    std::set<std::string> logged = {};  // The pattern has also found these in the log, after the identity.
   };
 
-  void take(NodeId node, std::string_view line);
+  void request(NodeId node);
+  std::string find_in(NodeId node, std::string_view line);
+  void take_logged(NodeId node, std::string_view line);
+  void assign(NodeId node, const std::string& identity);
 
   Cluster& cluster_;
   Requests& requests_;
   history::History& history_;
   std::map<NodeId, Asked> nodes_;
+  std::set<std::string> looked_up_;
   std::map<std::string, scenario::Pattern> patterns_;
 };
 

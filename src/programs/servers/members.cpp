@@ -33,6 +33,7 @@ bool Members::has_formed() const {
 }
 
 void Members::see(const Matches& matches) {
+  constexpr std::size_t kMostUnknown = 1'000;
   if (has_identities_) note_listed(matches);
   std::vector<bool> is_named(cluster_.nodes());
   for (const std::string& text : matches.found)
@@ -40,6 +41,9 @@ void Members::see(const Matches& matches) {
         about && !cluster_.identities().is_earlier(text) && !is_about_an_earlier_life(matches, *about)) {
       is_named[*about] = has_found_ = true;
       names_[{matches.node, *about}] = text;
+    } else if (!about && has_identities_ && unknown_names_.size() < kMostUnknown &&
+               unknown_names_.insert(text).second && history_.has_begun()) {
+      new_unknown_names_.push_back(text);
     }
   for (NodeId about = 0; about < cluster_.nodes(); ++about)
     if (matches.is_whole || is_named[about])

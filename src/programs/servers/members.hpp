@@ -39,6 +39,9 @@ class Members {
   /// The end of an error which says why the nodes do not all see each other.
   std::string why_apart() const;
 
+  /// Returns the names that nodes have listed for the first time, and that no node was known to have.
+  std::vector<std::string> take_unknown_names() { return std::exchange(new_unknown_names_, {}); }
+
  private:
   /// Whether a node is among its own members.
   struct Self {
@@ -61,6 +64,8 @@ class Members {
   const Cluster& cluster_;
   bool has_identities_;
   history::History& history_;
+  std::set<std::string> unknown_names_;
+  std::vector<std::string> new_unknown_names_;
   Watcher watcher_;
   std::set<std::pair<NodeId, NodeId>> told_;                // who has told of whom, since it started
   std::map<std::pair<NodeId, NodeId>, std::string> names_;  // by which one node last named another

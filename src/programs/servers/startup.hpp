@@ -37,6 +37,9 @@ class Startup {
   /// The node has told its identity.
   void identified(NodeId node) { nodes_[node].has_news = true; }
 
+  Identifier& identifier() { return identifier_; }
+  const Identifier& identifier() const { return identifier_; }
+
   /// A line of the node's log.
   void hear(NodeId node, std::string_view line);
 
