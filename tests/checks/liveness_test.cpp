@@ -161,5 +161,20 @@ TEST(DurableOwners, MustKeepTheirVersionsUnlessTheyAreWiped) {
   }
 }
 
+TEST(Islands, MayHealUntilTheRunIsOver) {
+  for (const bool heals : {false, true}) {
+    Written run(with_a_cut());
+    run.conclude();
+    run.add(history::PhaseChange{kMinute, history::Phase::rest});
+    run.add(history::Step{7 * kMinute});
+    run.add(history::PhaseChange{7 * kMinute, history::Phase::after});
+    for (NodeId node = 1; heals && node < 3; ++node)
+      for (const auto& [from, to] : {std::pair(node, 0U), std::pair(0U, node)})
+        run.add(history::Message{8 * kMinute, from, to, history::Message::What::delivered});
+    run.add(history::Step{8 * kMinute});
+    EXPECT_EQ(run.finish().count_of("islands"), heals ? 0U : 1U);
+  }
+}
+
 }  // namespace
 }  // namespace hearsay::checks

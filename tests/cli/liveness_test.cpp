@@ -91,8 +91,7 @@ TEST_F(Liveness, ADeadRelayExcusesNewWritesAlsoBesideAnExpectation) {
 }
 
 TEST_F(Liveness, ASplitShowsWithoutMembers) {
-  EXPECT_THAT(run(server("shuns", serving("every = '5s'") + cut())).out,
-              HasSubstr("the cluster stays split"));
+  EXPECT_THAT(run(server("shuns", serving("every = '5s'") + cut())).out, HasSubstr("split into islands"));
   EXPECT_EQ(run(server("", serving("every = '5s'") + cut() + expect("islands == 0"))).exit_code, 0);
 }
 
@@ -100,7 +99,7 @@ TEST_F(Liveness, ALastPacketAfterTheFaultsHidesNoSplit) {
   EXPECT_THAT(run(server("shuns resents",
                          serving("every = '5s'") + fault("nap", "pause", "nodes = 0\nat = '1s'\nfor = '5s'")))
                   .out,
-              HasSubstr("the cluster stays split"));
+              HasSubstr("split into islands"));
 }
 
 TEST_F(Liveness, AnInvariantMustHoldAgainInTime) {

@@ -27,9 +27,12 @@ class Islands final : public Check {
                         history_.phase().at - kLastStretch);
       look(history_.phase().at);
     }
-    if (const auto* step = std::get_if<history::Step>(&record);
-        step != nullptr && history_.phase().phase == history::Phase::rest && !apart_.empty())
+    const auto* step = std::get_if<history::Step>(&record);
+    if (step == nullptr || apart_.empty()) return;
+    if (history_.phase().phase == history::Phase::rest)
       look(step->at);
+    else if (history_.islands_since(since_).empty())  // The split may still heal while clients write again.
+      apart_.clear();
   }
 
   bool is_in_doubt() const override {
@@ -40,10 +43,11 @@ class Islands final : public Check {
     if (apart_.empty() || is_in_doubt()) return;
     if (const std::string why = why_not(); !why.empty()) return found.cannot_judge(kIslands, why);
     found.add(kIslands,
-              {.text = fmt::format(
-                   "the cluster stays split: from {} to {}, after the faults, no packet passed between {} "
-                   "and the others. Without faults, packets connect all nodes within {}",
-                   shown_time(since_), shown_time(now_), nodes_in_words(apart_), shown_time(kLastStretch)),
+              {.text = fmt::format("the cluster is split into islands: from {} to {}, after the faults, no "
+                                   "packet passed between {} "
+                                   "and the others. Without faults, packets connect all nodes within {}",
+                                   shown_time(since_), shown_time(now_), nodes_in_words(apart_),
+                                   shown_time(kLastStretch)),
                .flaw = {"islands", "a node should try a lost peer again"},
                .node = apart_.front(),
                .at = since_,
@@ -84,7 +88,7 @@ class Islands final : public Check {
 Kind islands() {
   Figure figure = wished(
       kIslands, "1 if packets no longer connect all servers after the faults, though they do without faults",
-      "The cluster stays split", "this needs faults, and several servers with their own processes");
+      "No packets connect the cluster", "this needs faults, and several servers with their own processes");
   figure.is_optional = true;
   return {.name = "islands",
           .figures = {figure},
@@ -94,7 +98,7 @@ Kind islands() {
                        scenario.cluster.nodes > 1 && !scenario.faults.empty();
               },
           .make = make<Islands>,
-          .subject = "islands"};
+          .subject = "that packets pass"};
 }
 
 }  // namespace hearsay::checks
