@@ -240,5 +240,15 @@ TEST_F(Liveness, ABadLastLookGetsAWait) {
   EXPECT_EQ(broken("1000"), 3);
 }
 
+TEST_F(Liveness, AnExceptionLastsWhileItsNodeIsDown) {
+  const auto breaches = [&](const std::string& restart) {
+    return figures_of(
+        server("", kMembers + serving("always = true, except = ['kill']") + repair("within = '5s'") +
+                       fault("death", "kill", "nodes = 2\nat = '1s'\n" + restart) + told("70s")))["breaches"];
+  };
+  EXPECT_EQ(breaches(""), 0);
+  EXPECT_EQ(breaches("restart_after = '5s'"), 1);
+}
+
 }  // namespace
 }  // namespace hearsay::cli

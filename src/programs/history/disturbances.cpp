@@ -43,8 +43,9 @@ Tick Disturbances::calm_since() const {
 }
 
 bool Disturbances::is_acting(const Which& which) const {
-  return std::ranges::any_of(open_, which) ||
-         std::ranges::any_of(away_, [&](NodeId node) { return which(causes_.at(node)); });
+  const auto is_its_doing = [&](NodeId node) { return which(causes_.at(node)); };
+  return std::ranges::any_of(open_, which) || std::ranges::any_of(away_, is_its_doing) ||
+         std::ranges::any_of(down_, is_its_doing);
 }
 
 Tick Disturbances::last_change(const Which& which) const {

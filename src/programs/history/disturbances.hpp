@@ -31,7 +31,7 @@ class Disturbances {
                            : R"(no fault has ended; one without "for" or "until" is part of the network)";
   }
 
-  /// Whether one of these steps acts now.
+  /// Whether one of these steps acts now, or has left a node down.
   bool is_acting(const Which& which) const;
 
   /// Returns when one of these steps last changed something, or kEver.
