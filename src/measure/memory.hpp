@@ -16,7 +16,7 @@ namespace hearsay::measure {
 struct Lesson {
   enum class Of : std::uint8_t {
     failure,
-    excuse,     ///< a second run has upheld it for this signature, so it needs no further test
+    excuse,     ///< A control run has upheld an excuse for this signature, or the cause of this warning.
     no_excuse,  ///< A second run has shown this signature without that excuse, too.
     ending,     ///< a full ending has had this finding, so no run need wait for it again
     slowness,   ///< A run has needed more time than `beyond` to become right.

@@ -96,7 +96,7 @@ class BufferedRun final : private engine::Observer, private measure::EventSink {
   void explain(engine::Observer& observer) {
     SecondRuns controls(scenario_, unobserved_runs(observer, true, open_until_));
     controls.add_stacks(found().findings);
-    if (!scenario_.programs.haste.trusts_causes) controls.verify_causes(observer, found().findings);
+    if (!scenario_.programs.haste.trusts_causes) controls.verify_causes(observer, found());
     controls.report(found());
   }
 

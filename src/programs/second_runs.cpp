@@ -127,7 +127,7 @@ std::string SecondRuns::why_blind() {
 
 checks::ControlResult SecondRuns::control(const Scenario& prepared) try {
   measure::Programs found = run(prepared).outcome.programs.value();
-  return {.has_run = true,
+  return {.has_run = !found.cut_short,
           .quiet = found.waits.needed ? found.waits.needed->quiet : 0,
           .findings = std::move(found.findings)};
 } catch (const CannotRun&) {
@@ -170,11 +170,11 @@ const checks::ControlResult& SecondRuns::without(std::span<const history::Excuse
   return with(Purpose::without_excuse, changes);
 }
 
-void SecondRuns::verify_causes(measure::Memory& memory, std::vector<Finding>& findings) {
+void SecondRuns::verify_causes(measure::Memory& memory, measure::Programs& found) {
   const auto run_without = [this](const std::set<Fate>& faults) -> const checks::ControlResult& {
     return with(Purpose::without_blamed, {faults, {}});
   };
-  checks::verify_causes(scenario_, memory, run_without, findings);
+  checks::verify_causes(scenario_, memory, run_without, found);
 }
 
 /// Crashes inside a wrapper may turn out to be the same. Only the first of those stays.

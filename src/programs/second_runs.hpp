@@ -52,7 +52,7 @@ class SecondRuns {
   const checks::ControlResult& without(std::span<const history::Excuse> excuses);
 
   /// Makes the runs that checks::verify_causes asks for.
-  void verify_causes(measure::Memory& memory, std::vector<measure::Finding>& findings);
+  void verify_causes(measure::Memory& memory, measure::Programs& found);
 
   /// Gives each crash and each hang its stack. If its log names no frame, it gets the one of the stack.
   void add_stacks(std::vector<measure::Finding>& findings);

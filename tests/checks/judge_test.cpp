@@ -134,15 +134,21 @@ TEST(Judge, AFindingKnowsTheFaultThatItsTextNames) {
 }
 
 TEST(Causes, AFaultIsBlamedOnlyIfTheRunWithoutItHasNoSuchFinding) {
-  const scenario::Scenario scenario = five_servers();
-  for (const bool shows_without : {false, true}) {
-    std::vector<Finding> findings = Troubles{.lackers = {1}, .has_kill = true}.run(scenario).findings;
+  using scenario::Severity;
+  scenario::Scenario scenario = five_servers({"missing == 0"});
+  for (const auto& [shows_without, severity] : {std::pair(false, Severity::fail),
+                                                {true, Severity::fail},
+                                                {false, Severity::warn},
+                                                {true, Severity::warn}}) {
+    scenario.expectations.front().severity = severity;
+    measure::Programs found = Troubles{.lackers = {1}, .has_kill = true}.run(scenario);
+    const std::vector<Finding>& findings = found.findings;
     const std::vector<Finding> without =
         Troubles{.lackers = std::vector<NodeId>(shows_without ? 1 : 0, 1)}.run(scenario).findings;
     measure::Memory memory;
     const ControlResult control = {.has_run = true, .findings = without};
     verify_causes(
-        scenario, memory, [&](const std::set<Fate>&) -> const ControlResult& { return control; }, findings);
+        scenario, memory, [&](const std::set<Fate>&) -> const ControlResult& { return control; }, found);
     EXPECT_EQ(findings.at(0).flaw.kind, shows_without ? without.at(0).flaw.kind : kForgetsAll.kind);
     EXPECT_EQ(findings[0].blamed.empty(), shows_without);
     EXPECT_EQ(findings[0].text.find("nap") == std::string::npos, shows_without);

@@ -141,12 +141,12 @@ void apply_excuses(const scenario::Scenario& scenario, measure::Memory& memory,
     if (used.empty() || !is_mistake(finding)) continue;
     const scenario::Haste& haste = scenario.programs.haste;
     const measure::Lesson lesson = {measure::Lesson::Of::excuse, lesson_of(finding, valid)};
-    if (haste.ends_at_failure && lesson_on(finding, memory) &&
+    const bool would_fail = failing.contains(finding.figure);
+    if ((would_fail ? haste.ends_at_failure && lesson_on(finding, memory) : haste.reuses_answers) &&
         memory.recall({measure::Lesson::Of::no_excuse, lesson.signature}))
       continue;
-    const bool is_tested = failing.contains(finding.figure) &&
-                           (haste.wanted.empty() ? !(haste.reuses_answers && memory.recall(lesson))
-                                                 : has_signature(finding, haste.wanted));
+    const bool is_tested = haste.wanted.empty() ? !(haste.reuses_answers && memory.recall(lesson))
+                                                : has_signature(finding, haste.wanted);
     using Answer = ControlResult::Answer;
     const Answer answer = is_tested ? run_without(valid).answer_on(finding) : Answer::unknown;
     if (answer == Answer::same_failure) {
@@ -154,7 +154,8 @@ void apply_excuses(const scenario::Scenario& scenario, measure::Memory& memory,
       continue;
     }
     if (answer == Answer::failure_gone) found.upheld.insert(lesson.signature);
-    excuse(finding, used, scenario);
+    // Without an answer, a program gets the benefit of the doubt, but a warning names no cause.
+    if (would_fail || !is_tested || answer == Answer::failure_gone) excuse(finding, used, scenario);
   }
 }
 

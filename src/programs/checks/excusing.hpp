@@ -25,9 +25,9 @@ std::string lesson_of(const measure::Finding& finding, std::span<const history::
 /// Runs the same seed without these excuses.
 using RunWithout = std::function<const ControlResult&(std::span<const history::Excuse> excuses)>;
 
-/// Excuses each finding that lies in the scope of excuses, unless a run without them has one like it. It asks
-/// for that run only if the finding would fail. Generated runs ask once for each signature and kind of
-/// excuse, and the minimizer only for the failure that it wants.
+/// Excuses each finding that lies in the scope of excuses, unless a run without them has one like it.
+/// Generated runs ask once for each signature and kind of excuse, and the minimizer only for the failure that
+/// it wants.
 void apply_excuses(const scenario::Scenario& scenario, measure::Memory& memory,
                    std::span<const history::Excuse> excuses, const RunWithout& run_without,
                    measure::Programs& found);

@@ -20,7 +20,7 @@ bool has_signature(const measure::Finding& finding, std::string_view signature) 
 bool is_same_symptom(const measure::Finding& one, const measure::Finding& other) {
   const Figure* const first = figure_named(one.figure);
   const Figure* const second = figure_named(other.figure);
-  if (first == nullptr || second == nullptr) return false;
+  if (first == nullptr || second == nullptr) return first == second && one.flaw.kind == other.flaw.kind;
   return (first->is_loss && second->is_loss) ||
          (first == second && one.scope.symptoms.front() == other.scope.symptoms.front());
 }

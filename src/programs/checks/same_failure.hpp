@@ -26,8 +26,8 @@ bool is_same_symptom(const measure::Finding& one, const measure::Finding& other)
 struct ControlResult {
   enum class Answer : std::uint8_t { same_failure, failure_gone, unknown };
 
-  bool has_run = false;
-  Duration quiet = 0;  ///< The run needed this quiet time, if it waited longer.
+  bool has_run = false;  ///< It is false if the cluster did not form, or if the run spent its budget.
+  Duration quiet = 0;    ///< The run needed this quiet time, if it waited longer.
   std::vector<measure::Finding> findings = {};
 
   /// Returns the finding with the same symptom, or null. It prefers one with the same mark.

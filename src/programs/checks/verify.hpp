@@ -16,10 +16,10 @@ namespace hearsay::checks {
 /// Runs the same seed without these faults.
 using RunWithoutFaults = std::function<const ControlResult&(const std::set<Fate>& faults)>;
 
-/// Tests whether each failure needs the faults that it names, and whether a symptom needs any. If not, the
-/// failure gets the kind, the advice and the words of the one in the run without them. A drawn run does not
-/// test a failure that the search has seen.
+/// Tests whether each failure and warning needs the faults that it names, and whether a symptom needs any. If
+/// not, the finding gets the kind, the advice and the words of the one in the run without them. A generated
+/// run tests no failure that the search has seen, and no warning whose cause has held before.
 void verify_causes(const scenario::Scenario& scenario, measure::Memory& memory,
-                   const RunWithoutFaults& run_without, std::vector<measure::Finding>& findings);
+                   const RunWithoutFaults& run_without, measure::Programs& found);
 
 }  // namespace hearsay::checks
