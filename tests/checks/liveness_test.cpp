@@ -100,8 +100,9 @@ TEST(NewWrites, AreNotJudgedIfOnlyANodeThatIsGoneMissedThemWithoutFaults) {
 }
 
 /// Node 1 drops a version in a partition, and has it again a minute after that.
-measure::Programs after_a_gap(Duration of_members, Duration of_news, bool loses_writes = false) {
-  Written run(with_a_cut());
+measure::Programs after_a_gap(Duration of_members, Duration of_news, bool loses_writes = false,
+                              scenario::Scenario scenario = with_a_cut()) {
+  Written run(std::move(scenario));
   run.read_all(2 * kSecond, {run.write(kSecond, 0)});
   cut_until_20s(run);
   run.read(20 * kSecond, 1, {});
@@ -174,6 +175,24 @@ TEST(Islands, MayHealUntilTheRunIsOver) {
     run.add(history::Step{8 * kMinute});
     EXPECT_EQ(run.finish().count_of("islands"), heals ? 0U : 1U);
   }
+}
+
+TEST(DataRecovery, CountsAValueThatArrivesAfterItsDelete) {
+  Written run(with_a_cut("map"));
+  run.read_all(kSecond, {});
+  const Slot value = run.write(19 * kSecond, 0, 1);
+  cut_until_20s(run);
+  run.write(22 * kSecond, 0, 1, true);
+  run.read_all(23 * kSecond, {});
+  run.read(25 * kSecond, 2, {value});
+  run.read_all(50 * kSecond, {});
+  EXPECT_EQ(run.end().tally_of("data_recovery").value().greatest, 30 * kSecond);
+}
+
+TEST(DataRecovery, IsNotHeldAgainstPartialViews) {
+  scenario::Scenario scenario = with_a_cut();
+  scenario.programs.server.value().members.emplace().is_partial = true;
+  EXPECT_EQ(after_a_gap(59 * kSecond, kSecond, false, scenario).count_of("slow_data"), 1U);
 }
 
 }  // namespace

@@ -31,7 +31,8 @@ class DataRecovery final : public Check {
     if (!history_.disturbances().has_any() || history_.phase().phase >= history::Phase::end) return;
     if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
       longest_ = longest_recovery();
-    if (const auto* belief = std::get_if<history::Belief>(&record)) last_belief_ = belief->at;
+    if (const auto* belief = std::get_if<history::Belief>(&record); belief != nullptr && has_full_views())
+      last_belief_ = belief->at;
     if (const auto* change = history::going_down(record))
       std::erase_if(back_, [&](const auto& each) {
         return each.first.second == change->node || holdings_.write(each.first.first).node == change->node;
@@ -89,6 +90,9 @@ class DataRecovery final : public Check {
            finding.figure == kUndone;
   }
 
+  /// Partial views may change for ever, so they do not say when the membership has recovered.
+  bool has_full_views() const { return !scenario::has_partial_views(scenario_); }
+
   Tick calm_since() const { return history_.disturbances().calm_since(); }
 
   /// Returns when a node last got a version from before the end of the faults, or dropped an orphan.
@@ -107,20 +111,23 @@ class DataRecovery final : public Check {
     return std::max(longest_, (scenario::is_map(scenario_) ? keys_agreed_ : last_repair()) - calm_since());
   }
 
-  /// A key is wrong if nodes differ in it before its first write after the faults. It is right again when
-  /// they agree, or all serve such a write.
+  /// A key is wrong if nodes differ in it before its first write after the faults, or since an older value
+  /// has reached one of them late. It is right again when they agree, or all serve such a write.
   void follow_keys(Tick now) {
     const std::vector<NodeId> nodes = history_.witnesses();
     const auto is_new = [this](Slot write) { return holdings_.write(write).asked >= calm_since(); };
     for (const auto& [name, key] : history_.entries().keys()) {
       bool are_equal = true;
       bool are_new = true;
+      bool has_late_value = false;
       for (const NodeId node : nodes) {
         const std::vector<Slot>& values = history::Entries::served(key, node);
         are_equal &= values == history::Entries::served(key, nodes.front());
         are_new &= std::ranges::any_of(values, is_new);
+        for (const Slot value : values)
+          has_late_value |= !is_new(value) && holdings_.trail(value, node).changed == now;
       }
-      if (!are_equal && !is_new(key.writes.back())) wrong_keys_.insert(name);
+      if (!are_equal && (has_late_value || !is_new(key.writes.back()))) wrong_keys_.insert(name);
       if ((are_equal || are_new) && wrong_keys_.erase(name) > 0) keys_agreed_ = now;
     }
   }
@@ -171,7 +178,9 @@ class DataRecovery final : public Check {
         "data recovers slowly: node {} had served version {}, but lacked it from {} to {}. The "
         "faults ended at {}{}",
         sample.node, slot + 1, shown_time(lacked), shown_time(sample.at), shown_time(calm_since()),
-        scenario::has_members(scenario_) ? ", and the members needed " + shown_time(of_members) : "");
+        scenario::has_members(scenario_) && has_full_views()
+            ? ", and the members needed " + shown_time(of_members)
+            : "");
   }
 
   /// A value that only one read has shown again may have crossed its delete on the way.
