@@ -100,6 +100,8 @@ void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::u
   merge(into->maelstrom, next->maelstrom);
   for (const auto& [message, has_held] : next->sometimes) into->sometimes[message] |= has_held;
   into->unjudged.merge(next->unjudged);
+  std::erase_if(into->inapplicable,
+                [&others = next->inapplicable](const auto& each) { return !others.contains(each.first); });
   for (const auto& [bound, why] : next->bounds)
     if (std::string& own = into->bounds.try_emplace(bound, why).first->second; why.empty()) own.clear();
   into->figures.resize(run);

@@ -233,6 +233,9 @@ struct Programs {
   /// Why some run did not judge a figure, by its name. Stores do not keep the reasons.
   std::map<std::string, std::string, std::less<>> unjudged = {};
 
+  /// Why nothing in any run could have raised a figure, by its name. Stores do not keep it.
+  std::map<std::string, std::string, std::less<>> inapplicable = {};
+
   /// What a container did until the end of a run.
   struct Service {
     bool has_finished = false;  ///< It has exited with 0.

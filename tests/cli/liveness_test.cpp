@@ -250,5 +250,20 @@ TEST_F(Liveness, AnExceptionLastsWhileItsNodeIsDown) {
   EXPECT_EQ(breaches("restart_after = '5s'"), 1);
 }
 
+TEST_F(Liveness, ACheckThatNothingCouldHaveRaisedDoesNotApply) {
+  const auto after = [&](const std::string& step) {
+    return result_of(server("", kMembers + step + expect("damaged == 0")), {"--repeat", "1"});
+  };
+  const auto idle = after(fault("stop", "stop", "nodes = 2\nat = '1s'\nrestart_after = '100ms'"));
+  EXPECT_EQ(idle["verdict"], "pass");
+  EXPECT_EQ(idle["expectations"][0]["observed"], nullptr);
+  for (const char* metric : {"damaged", "outside", "behind", "returns"})
+    EXPECT_TRUE(idle["programs"]["not_applicable"].contains(metric)) << metric;
+  const auto moved =
+      after(fault("move", "stop", "nodes = 2\nat = '1s'\nrestart_after = '9s'\naddress = 'new'"));
+  for (const char* metric : {"outside", "returns"})
+    EXPECT_FALSE(moved["programs"]["not_applicable"].contains(metric)) << metric;
+}
+
 }  // namespace
 }  // namespace hearsay::cli

@@ -132,6 +132,7 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
     return;
   }
   between.declared = now;
+  could_return_ |= !are_partial_ && !nodes_[about].runs;
   ++deaths_;
   nodes_[about].last_to_see = node;
   if (is_excused(node, about, now)) return;

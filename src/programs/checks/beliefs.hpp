@@ -191,6 +191,7 @@ class Beliefs {
   Waits waits_;
   std::int64_t deaths_ = 0;
   std::int64_t returns_ = 0;
+  bool could_return_ = false;  // Some node has seen another one dead while that was down.
   std::int64_t false_deaths_ = 0;
   std::optional<Case> first_false_death_;
   std::optional<Case> death_after_step_;  // from the step until the death

@@ -292,6 +292,9 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
   found.measure(kFalseDeaths).add(false_deaths_);
   found.measure(kDeaths).add(deaths_);
   found.measure(kReturns).add(returns_);
+  if (!could_return_ && returns_ == 0)
+    found.inapplicable.emplace(
+        kReturns, are_partial_ ? "the views are partial" : "no node was seen dead while it was down");
 
   if (waits.join) found.measure(kJoining) = waits.joins;
   add_cases(waits, outages, found);

@@ -22,6 +22,8 @@ class Changes final : public Check {
     const auto* change = std::get_if<history::NodeChange>(&record);
     if (change != nullptr && change->what == history::NodeChange::What::leaves)
       asked_[change->node] = change->at;
+    has_lost_power_ |=
+        change != nullptr && change->way == history::NodeChange::Way::power_off && change->comes_back;
     if (change == nullptr || !change->is_overdue) return;
     const Tick asked = asked_.at(change->node);
     context_.found.add(
@@ -36,11 +38,27 @@ class Changes final : public Check {
 
   void finish(measure::Programs& found) const override {
     if (asked_.empty()) found.cannot_judge(kOverdue, "no node was asked to leave");
+    using Cause = history::Excuse::Cause;
+    const history::History& history = context_.history;
+    if (!history.excuses().has(Cause::damage))
+      found.inapplicable.emplace(kDamaged, "no damaged datagram arrived");
+    if (!history.excuses().has(Cause::outsider) && !history.excuses().has(Cause::failed_join))
+      found.inapplicable.emplace(kOutsiders, "no node moved, was emptied, was removed, or gave up a join");
+    if (!has_lost_power_) found.inapplicable.emplace(kUnsynced, "no node came back from a loss of power");
+    bool has_newcomer = false;
+    for (NodeId node = 0; node < history.nodes(); ++node)
+      has_newcomer |= history.lives().of(node).entered != kNever;
+    const std::optional<scenario::Server>& server = context_.scenario.programs.server;
+    if (!has_newcomer)
+      found.inapplicable.emplace(kBehind, "no node was new or emptied");
+    else if (history.holdings().acknowledged() == 0 && !(server && server->agree))
+      found.inapplicable.emplace(kBehind, "the cluster had no data");
   }
 
  private:
   Context context_;
   std::map<NodeId, Tick> asked_;
+  bool has_lost_power_ = false;
 };
 
 /// A plain kill changes nothing that this check knows.

@@ -105,6 +105,7 @@ Json programs_object(const measure::Programs& programs, const scenario::Scenario
   std::erase_if(bounds, [](const auto& each) { return each.second.empty(); });
   return {{"figures", figures},
           {"not_judged", programs.unjudged},
+          {"not_applicable", programs.inapplicable},
           {"bounds_not_judged", bounds},
           {"findings", all_findings(programs)},
           {"gone", released_list(programs, {"gone"})},

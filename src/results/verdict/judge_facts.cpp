@@ -293,6 +293,13 @@ void judge_fact(const Scenario& scenario, std::size_t expectation, const Outcome
     return;
   }
   judged.verdict = worst.verdict;
+  if (condition.figure != nullptr && outcome.programs && value == 0 && worst.verdict == Verdict::pass)
+    if (const auto why = outcome.programs->inapplicable.find(condition.figure->name);
+        why != outcome.programs->inapplicable.end()) {
+      judged.why = "does not apply: " + why->second;
+      judged.is_waived = true;
+      return;
+    }
   judged.observed = shown(condition, value);
   judged.why =
       condition.metric == Metric::converged ? apart(outcome, worst.run, value) : seen(condition, worst);
