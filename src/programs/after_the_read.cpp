@@ -5,6 +5,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/new_writes.hpp"
+#include "programs/checks/shortfall.hpp"
 
 namespace hearsay::programs {
 
@@ -63,22 +64,32 @@ void AfterTheRead::write_again() {
   if (!needs_last_writes()) return;
   write_once();
   if (goes_on()) await_writers();
-  if (!scenario_.programs.server || (has_new_failure() && haste_.wanted != checks::kNeverDelivers.kind))
-    return;
-  const Duration wait = patience_with(checks::kNeverDelivers);
-  await_arrivals(wait);
-  if (goes_on() && has_suspect_misses(wait) && !lesson_on(checks::kNeverDelivers))
-    await_arrivals(2 * wait, true);
-  if (goes_on() && !scenario_.faults.empty()) compare_delay(wait);
+  if (scenario_.programs.server && (!has_new_failure() || haste_.wanted == checks::kNeverDelivers.kind))
+    repeat_workload();
 }
 
-/// Whether some last writes have not arrived, though they do without faults. A slow or lossy protocol may
-/// just have had bad luck so far.
-bool AfterTheRead::has_suspect_misses(Duration wait) {
-  const history::Misses& misses = world_.history().arrivals().misses();
-  if (misses.empty() || scenario_.faults.empty()) return !misses.empty();
-  measure_calm_misses(wait);
-  return calm_misses_ && !std::ranges::includes(calm_misses_->misses, misses);
+/// A short ending reports no warnings, so it measures no shares. Before a node is blamed, it gets a second,
+/// longer wait.
+void AfterTheRead::repeat_workload() {
+  constexpr std::uint64_t kLeastWrites = 2;
+  constexpr std::uint64_t kMostWrites = 10;
+  const bool needs_all =
+      !scenario_.faults.empty() && (!has_ended_early_ || checks::promises_delivery(scenario_));
+  const std::uint64_t of_workload =
+      scenario_.publish.versions / std::max<NodeId>(world_.last_writes().takers(), 1);
+  const auto writes =
+      static_cast<std::uint32_t>(needs_all ? std::clamp(of_workload, kLeastWrites, kMostWrites) : 1);
+  const auto shortfall = [this] {
+    return checks::shortfall_of(scenario_, world_.history().arrivals(), calm_writes_);
+  };
+  const Duration wait = patience_with(checks::kNeverDelivers);
+  await_arrivals(wait, writes, needs_all);
+  if (const checks::Shortfall first = shortfall();
+      goes_on() && (!first.wrong.empty() || (first.lower && !has_ended_early_)))
+    measure_calm_writes(wait);
+  if (!shortfall().wrong.empty() && !lesson_on(checks::kNeverDelivers))
+    await_arrivals(std::max(2 * wait, world_.cluster().is_virtual() ? 5 * kMinute : 0), writes, needs_all);
+  if (goes_on() && !scenario_.faults.empty()) compare_delay(wait);
 }
 
 /// Measures how long writes take without faults, if the last writes were slow. The first measurement is
@@ -89,13 +100,13 @@ void AfterTheRead::compare_delay(Duration wait) {
   const std::optional<history::Calm> calm = second_runs_.calm(nodes_up(), true, now());
   if (!calm) return;
   world_.history().add(*calm);
-  if (!calm->loses_writes && delay.is_long_beside(calm->spread)) measure_calm_misses(wait);
+  if (!calm->loses_writes && delay.is_long_beside(calm->spread)) measure_calm_writes(wait);
 }
 
-void AfterTheRead::measure_calm_misses(Duration wait) {
-  if (calm_misses_) return;
-  calm_misses_ = second_runs_.misses(wait);
-  if (calm_misses_) world_.history().add(*calm_misses_);
+void AfterTheRead::measure_calm_writes(Duration wait) {
+  if (calm_writes_ || scenario_.faults.empty()) return;
+  calm_writes_ = second_runs_.writes(wait);
+  if (calm_writes_) world_.history().add(*calm_writes_);
 }
 
 void AfterTheRead::write_once() {
@@ -114,19 +125,18 @@ void AfterTheRead::await_writers() {
              [&] { return writes.takers() >= std::min(writers, writes.nodes()) ? 0 : kNever; });
 }
 
-/// Lets clients write until each node has shown a new write of each other one. A node may send its news
-/// only once writes have stopped, so the first wait ends without writes. Each wait has a budget of its own.
-void AfterTheRead::await_arrivals(Duration wait, bool insists) {
+/// A node may send its news only once writes have stopped, so the second half of a wait has no writes. Each
+/// wait has a budget of its own.
+void AfterTheRead::await_arrivals(Duration wait, std::uint32_t least_writes, bool needs_all) {
   if (!goes_on()) return;
   history::History& history = world_.history();
-  extra_budget_ += (insists ? 8 : 2) * scenario_.clients.budget.value_or(0);
+  extra_budget_ += (history.arrivals().wait() ? 8 : 2) * scenario_.clients.budget.value_or(0);
   history.add(history::ArrivalWait{now(), checks::nodes_to_await({scenario_, history, world_.found()}), wait,
-                                   insists});
+                                   least_writes, needs_all});
   Tick until = now() + wait;
   step_until(kNever, [&] {
-    if (history.arrivals().misses().empty()) return Tick{0};
-    if (!world_.last_writes().needs_more()) return until;
-    until = std::max(until, now() + (insists ? 0 : wait / 2));
+    if (!world_.last_writes().needs_more()) return history.arrivals().misses().empty() ? 0 : until;
+    until = std::max(until, now() + wait / 2);
     return kNever;
   });
 }

@@ -21,7 +21,7 @@ class AfterTheRead : protected Stepper {
 
   /// A run without faults uses only these two parts of `write_again`.
   void write_once();
-  void await_arrivals(Duration wait, bool insists = false);
+  void await_arrivals(Duration wait, std::uint32_t least_writes, bool needs_all);
 
   const scenario::Haste& haste_ = scenario_.programs.haste;
   SecondRuns second_runs_;
@@ -34,11 +34,11 @@ class AfterTheRead : protected Stepper {
   Duration patience_with(const measure::Flaw& flaw);
   std::optional<Duration> lesson_on(const measure::Flaw& flaw);
   void await_writers();
-  bool has_suspect_misses(Duration wait);
+  void repeat_workload();
   void compare_delay(Duration wait);
-  void measure_calm_misses(Duration wait);
+  void measure_calm_writes(Duration wait);
 
-  std::optional<history::CalmMisses> calm_misses_;
+  std::optional<history::CalmWrites> calm_writes_;
 };
 
 }  // namespace hearsay::programs

@@ -20,7 +20,7 @@ struct OneRun {
   // A run without faults has the measurement that its purpose asks for, unless it was broken off.
   std::optional<history::Calm> calm = {};
   std::optional<NodeId> writers = {};
-  std::optional<history::CalmMisses> misses = {};
+  std::optional<history::CalmWrites> writes = {};
 };
 
 /// Runs a prepared scenario once. Throws CannotRun if its cluster does not form. Tests pass a script.

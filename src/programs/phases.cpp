@@ -41,7 +41,7 @@ class Phases : private AfterTheRead {
     const Purpose purpose = scenario_.programs.purpose;
     OneRun made = purpose == Purpose::calm_traffic   ? OneRun{.calm = measure_calm()}
                   : purpose == Purpose::calm_writers ? OneRun{.writers = count_writers()}
-                  : purpose == Purpose::calm_writes  ? OneRun{.misses = measure_misses()}
+                  : purpose == Purpose::calm_writes  ? OneRun{.writes = measure_writes()}
                                                      : run_all();
     measure::Programs& found = made.outcome.programs.emplace(world_.found());
     found.effort.add(name_of(purpose), found.work);
@@ -66,13 +66,14 @@ class Phases : private AfterTheRead {
     return interrupted_ ? std::nullopt : std::optional(world_.last_writes().takers());
   }
 
-  /// Which last writes do not arrive.
-  std::optional<history::CalmMisses> measure_misses() {
+  /// How well the last writes arrive.
+  std::optional<history::CalmWrites> measure_writes() {
     run_phases({&Phases::start, &Phases::load, &Phases::heal, &Phases::write_once});
-    await_arrivals(scenario_.clients.quiet.value());
+    await_arrivals(scenario_.clients.quiet.value(), history::Arrivals::kSample, true);
     if (!goes_on()) return {};
     const history::Arrivals& arrivals = world_.history().arrivals();
-    return history::CalmMisses{arrivals.misses(), arrivals.longest_delay().length()};
+    return history::CalmWrites{arrivals.shares(), !arrivals.misses().empty(),
+                               arrivals.longest_delay().length()};
   }
 
   /// What the cluster does at rest.

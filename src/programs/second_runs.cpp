@@ -107,11 +107,11 @@ NodeId SecondRuns::writers() {
   return run_shared(calm).writers.value_or(0);
 }
 
-std::optional<history::CalmMisses> SecondRuns::misses(Duration wait) try {
+std::optional<history::CalmWrites> SecondRuns::writes(Duration wait) try {
   Scenario calm = prepare(scenario_, {Purpose::calm_writes});
   calm.run.length = length_with_faults(scenario_);
   calm.clients.quiet = wait;
-  return run(calm).misses;
+  return run(calm).writes;
 } catch (const CannotRun&) {
   return {};
 }

@@ -38,9 +38,9 @@ class SecondRuns {
   /// How many nodes take a write without faults.
   NodeId writers();
 
-  /// Returns which last writes do not arrive even without faults. It returns nothing if that run has no
+  /// Returns how well the last writes arrive without faults. It returns nothing if that run has no
   /// result.
-  std::optional<history::CalmMisses> misses(Duration wait);
+  std::optional<history::CalmWrites> writes(Duration wait);
 
   /// Why clients see nothing even without faults; empty: they see something.
   std::string why_blind();

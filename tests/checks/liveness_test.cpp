@@ -31,37 +31,78 @@ void take_new_write(Written& run, NodeId node, Version version) {
                                .result = result});
 }
 
-/// Node 0 takes so many last writes. Node 1 shows the one with the number `first_shown`, and node 2 shows
-/// none. A write of node 1 reaches both others, unless node 2 is deaf.
-measure::Programs after_new_writes(Version writes, Version first_shown, const history::Misses& calm = {},
-                                   bool is_deaf = false) {
-  Written run(with_a_cut());
+/// Whether a reader shows the write of a writer that has this number, from 0.
+using Delivers = bool (*)(NodeId writer, NodeId reader, int number);
+
+bool always_delivers(NodeId, NodeId, int) { return true; }
+
+void repeat_workload(Written& run, Delivers delivers, int writes) {
   run.conclude();
   run.add(history::ArrivalWait{kMinute, {0, 1, 2}, kMinute});
-  for (Version version = 1; version <= writes; ++version) take_new_write(run, 0, version);
-  run.add(history::Arrival{1, first_shown});
-  if (!is_deaf) {
-    take_new_write(run, 1, writes + 1);
-    for (const NodeId reader : {0U, 2U}) run.add(history::Arrival{reader, writes + 1});
+  Version version = 0;
+  for (int number = 0; number < writes; ++number)
+    for (NodeId writer = 0; writer < 3; ++writer) {
+      take_new_write(run, writer, ++version);
+      for (NodeId reader = 0; reader < 3; ++reader)
+        if (delivers(writer, reader, number)) run.add(history::Arrival{reader, version});
+    }
+}
+
+scenario::Scenario best_effort() {
+  scenario::Scenario scenario = with_a_cut();
+  scenario.expectations.emplace_back(scenario::expectation_of_none(*figure_named(kMissing))).severity =
+      scenario::Severity::warn;
+  return scenario;
+}
+
+/// Returns the kind of what the check finds, "held" or "not judged".
+std::string result_of_new_writes(const scenario::Scenario& scenario, Delivers delivers,
+                                 Delivers calm = always_delivers, int writes = 20) {
+  Written control(scenario);
+  repeat_workload(control, calm, 20);
+  const history::Arrivals& usual = control.history().arrivals();
+  Written run(scenario);
+  repeat_workload(run, delivers, writes);
+  run.add(history::CalmWrites{usual.shares(), !usual.misses().empty()});
+  const measure::Programs found = run.finish();
+  return !found.findings.empty()        ? found.findings.front().flaw.kind
+         : found.tally_of(kUndelivered) ? "held"
+                                        : "not judged";
+}
+
+TEST(NewWrites, AllMustArriveIfDeliveryIsPromised) {
+  const Delivers loses_one = [](NodeId writer, NodeId reader, int number) {
+    return writer != 0 || reader != 1 || number != 7;
+  };
+  EXPECT_EQ(result_of_new_writes(with_a_cut(), always_delivers), "held");
+  EXPECT_EQ(result_of_new_writes(with_a_cut(), loses_one), "never-delivers");
+  EXPECT_EQ(result_of_new_writes(with_a_cut(), loses_one, loses_one), "held");
+  EXPECT_EQ(result_of_new_writes(best_effort(), loses_one), "held");
+}
+
+TEST(NewWrites, ALowerShareWarns) {
+  const Delivers loses_six = [](NodeId writer, NodeId, int number) { return writer != 0 || number >= 6; };
+  EXPECT_EQ(result_of_new_writes(best_effort(), loses_six), "fewer-writes-arrive");
+}
+
+TEST(NewWrites, ANodeThatHasBecomeMuteOrDeafFails) {
+  const Delivers mute = [](NodeId writer, NodeId, int) { return writer != 2; };
+  const Delivers deaf = [](NodeId, NodeId reader, int) { return reader != 2; };
+  const Delivers to_one_peer = [](NodeId writer, NodeId reader, int number) {
+    return reader == (writer + (number < 10 ? 1 : 2)) % 3;
+  };
+  for (const Delivers each : {mute, deaf}) {
+    EXPECT_EQ(result_of_new_writes(best_effort(), each, to_one_peer), "never-delivers");
+    EXPECT_EQ(result_of_new_writes(best_effort(), each, each), "not judged");
+    EXPECT_EQ(result_of_new_writes(best_effort(), each, always_delivers, 19), "not judged");
   }
-  run.add(history::CalmMisses{calm});
-  return run.finish();
 }
 
-TEST(NewWrites, AMissCountsOnlyAfterManyWrites) {
-  EXPECT_THAT(after_new_writes(20, 1).findings_of(kUndelivered).at(0).text,
-              ::testing::HasSubstr("node 2 showed none"));
-  EXPECT_FALSE(after_new_writes(19, 1).tally_of(kUndelivered));
-}
-
-TEST(NewWrites, ANodeThatRefusesTheWritesOfTheSecondWaitIsStillJudged) {
-  Written run(with_a_cut());
-  run.conclude();
-  run.add(history::ArrivalWait{kMinute, {0, 1}, kMinute});
-  for (Version version = 1; version <= 20; ++version) take_new_write(run, 0, version);
-  run.add(history::CalmMisses{});
-  run.add(history::ArrivalWait{2 * kMinute, {0, 1}, kMinute, true});
-  EXPECT_EQ(run.finish().count_of(kUndelivered), 1U);
+TEST(NewWrites, NodesMaySwapTheirRoles) {
+  EXPECT_EQ(result_of_new_writes(
+                with_a_cut(), [](NodeId writer, NodeId reader, int) { return writer != 0 || reader != 2; },
+                [](NodeId writer, NodeId reader, int) { return writer != 2 || reader != 1; }),
+            "held");
 }
 
 TEST(NewWrites, AreSlowOnlyBesideBothYardsticks) {
@@ -72,31 +113,12 @@ TEST(NewWrites, AreSlowOnlyBesideBothYardsticks) {
     take_new_write(run, 0, 1);
     run.add(history::Arrival{1, 1, 2 * kMinute});
     run.add(history::Calm{.has_writes = true, .spread = spread});
-    run.add(history::CalmMisses{{}, delay});
+    run.add(history::CalmWrites{{}, false, delay});
     return run.finish().count_of("slow_data");
   };
   EXPECT_EQ(warnings(kSecond, kSecond), 1U);
   EXPECT_EQ(warnings(kMinute, kSecond), 0U);
   EXPECT_EQ(warnings(kSecond, kMinute), 0U);
-}
-
-TEST(NewWrites, AProtocolThatLosesMuchNeedsMoreOfThem) {
-  EXPECT_FALSE(after_new_writes(40, 7).tally_of(kUndelivered));
-  EXPECT_EQ(after_new_writes(50, 7).count_of(kUndelivered), 1U);
-}
-
-TEST(NewWrites, NeedNotArriveWhereTheyDoNotWithoutFaults) {
-  EXPECT_EQ(after_new_writes(20, 1, {{0, 2}}).tally_of(kUndelivered).value().sum, 0);
-  EXPECT_EQ(after_new_writes(20, 1, {{2, 0}}).tally_of(kUndelivered).value().sum, 0)
-      << "the two have swapped roles";
-}
-
-TEST(NewWrites, AreNotJudgedIfANodeIsDeafEvenWithoutFaults) {
-  EXPECT_FALSE(after_new_writes(20, 1, {{0, 2}}, true).tally_of(kUndelivered));
-}
-
-TEST(NewWrites, AreNotJudgedIfOnlyANodeThatIsGoneMissedThemWithoutFaults) {
-  EXPECT_FALSE(after_new_writes(20, 1, {{3, 0}}).tally_of(kUndelivered));
 }
 
 /// Node 1 drops a version in a partition, and has it again a minute after that.

@@ -61,6 +61,14 @@ TEST_F(Liveness, TrySavesItsDemandWithTheFailure) {
             1);
 }
 
+TEST_F(Liveness, AMuteNodeWarnsBesideAKnownLoss) {
+  const std::string known =
+      "[[known]]\nsignature = 'lost-version: it never arrives, after a fault'\nwhy = 'no repair'\n";
+  const Ended tried = command("try", server("once mutes", kFromLog + known), {"--only", "partition"});
+  EXPECT_EQ(tried.exit_code, 0) << tried.out;
+  EXPECT_THAT(tried.out, HasSubstr("new writes do not arrive"));
+}
+
 TEST_F(Liveness, BestEffortMayLoseWritesWithoutFaults) {
   EXPECT_EQ(command("try", server("once fumbles", std::string(kFromLog) + kBestEffort), {"--only", "calm"})
                 .exit_code,

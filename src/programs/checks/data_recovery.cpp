@@ -26,7 +26,7 @@ class DataRecovery final : public Check {
   void observe(const history::Record& record) override {
     if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && calm->has_writes)
       calm_ = *calm;
-    if (const auto* calm = std::get_if<history::CalmMisses>(&record); calm != nullptr && calm->misses.empty())
+    if (const auto* calm = std::get_if<history::CalmWrites>(&record); calm != nullptr && !calm->loses_any)
       calm_delay_ = calm->longest_delay;
     if (!history_.disturbances().has_any() || history_.phase().phase >= history::Phase::end) return;
     if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)

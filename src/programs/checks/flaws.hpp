@@ -34,6 +34,9 @@ inline constexpr std::string_view kForgotten = "forgotten";
 inline constexpr std::string_view kOrphans = "orphans";
 inline constexpr std::string_view kWarning;  ///< no figure
 
+/// The signatures of all lost versions begin with this, whatever their flaw.
+inline constexpr std::string_view kLostVersion = "lost-version";
+
 inline constexpr const char* kLateOverlap = "late-overlap";
 
 inline const measure::Flaw kNotKept = {"not-kept",
@@ -87,6 +90,8 @@ inline const measure::Flaw kTruncates = {"truncates",
                                          "a node should have a buffer for the largest datagram of its peers"};
 inline const measure::Flaw kReadOnly = {"read-only",
                                         "a node should take writes again once the faults are over"};
+inline const measure::Flaw kFewerArrive = {"fewer-writes-arrive",
+                                           "new writes should spread as well as they did before the faults"};
 inline const measure::Flaw kNeverDelivers = {"never-delivers",
                                              "new writes should reach the other nodes while no fault acts"};
 inline const measure::Flaw kNoRestart = {"no-restart", "a node should also start after a crash"};

@@ -18,22 +18,6 @@ namespace {
 using history::Excuse;
 using measure::Finding;
 
-/// What so many findings of a figure are, by the expectations of the scenario.
-Standing standing_of(std::uint64_t count, const Figure& figure, const scenario::Scenario& scenario) {
-  if (scenario::expectation_on(figure.name, scenario) == nullptr)
-    return figure.zero == Figure::Zero::always ? Standing::fails : Standing::warns;
-  Standing standing = Standing::allowed;
-  for (const scenario::Expectation& each : scenario.expectations) {
-    const auto seen = static_cast<double>(count);
-    if (each.condition.figure != &figure || each.condition.holds(seen) || each.condition.holds(seen + 1) ||
-        seen < each.condition.bound)
-      continue;
-    if (each.severity == scenario::Severity::fail) return Standing::fails;
-    standing = Standing::warns;
-  }
-  return standing;
-}
-
 /// `rulings` are those of one figure in one run, without the excused ones.
 void apply_bounds(const std::vector<Ruling*>& rulings, const scenario::Scenario& scenario) {
   measure::Count all;
@@ -89,6 +73,21 @@ Tick find_consequences(const std::vector<Ruling*>& rulings, const scenario::Scen
 }
 
 }  // namespace
+
+Standing standing_of(std::uint64_t count, const Figure& figure, const scenario::Scenario& scenario) {
+  if (scenario::expectation_on(figure.name, scenario) == nullptr)
+    return figure.zero == Figure::Zero::always ? Standing::fails : Standing::warns;
+  Standing standing = Standing::allowed;
+  for (const scenario::Expectation& each : scenario.expectations) {
+    const auto seen = static_cast<double>(count);
+    if (each.condition.figure != &figure || each.condition.holds(seen) || each.condition.holds(seen + 1) ||
+        seen < each.condition.bound)
+      continue;
+    if (each.severity == scenario::Severity::fail) return Standing::fails;
+    standing = Standing::warns;
+  }
+  return standing;
+}
 
 Standing Rulings::gravest() const {
   return all.empty() ? Standing::warns : std::ranges::min_element(all, {}, &Ruling::standing)->standing;

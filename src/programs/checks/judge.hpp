@@ -52,7 +52,10 @@ struct Rulings {
 Rulings judge(const scenario::Scenario& scenario, std::span<const measure::Finding> findings,
               std::span<const history::Excuse> excuses = {});
 
-/// The same for all findings of an outcome; none if it is that of a model.
+/// What so many findings of a figure are, by the expectations of the scenario.
+Standing standing_of(std::uint64_t count, const scenario::Figure& figure, const scenario::Scenario& scenario);
+
+/// Judges all findings of an outcome; none if it is that of a model.
 Rulings judge(const scenario::Scenario& scenario, const measure::Outcome& outcome);
 
 /// The findings that are failures by default, whatever a scenario allows or accepts.

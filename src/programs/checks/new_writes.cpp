@@ -6,7 +6,10 @@
 #include <map>
 
 #include "base/shown.hpp"
+#include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/judge.hpp"
+#include "programs/checks/shortfall.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -23,7 +26,7 @@ class NewWrites final : public Check {
       : scenario_(context.scenario), history_(context.history), arrivals_(history_.arrivals()) {}
 
   void observe(const history::Record& record) override {
-    if (const auto* calm = std::get_if<history::CalmMisses>(&record)) calm_ = calm->misses;
+    if (const auto* calm = std::get_if<history::CalmWrites>(&record)) calm_ = *calm;
     if (const auto* wait = std::get_if<history::ArrivalWait>(&record)) began_ = std::min(began_, wait->at);
     if (const auto* step = std::get_if<history::Step>(&record)) now_ = step->at;
   }
@@ -32,77 +35,85 @@ class NewWrites final : public Check {
     if (found.cut_short) return found.cannot_judge(kUndelivered, "\"budget\" in [clients] cut a run short");
     if (!scenario_.programs.server) return judge_versions(found);
     if (!arrivals_.wait()) return found.cannot_judge(kUndelivered, "clients did not wait for new writes");
+    const Shortfall shortfall = shortfall_of(scenario_, arrivals_, calm_);
+    if (!shortfall.wrong.empty() && !scenario_.faults.empty() && !calm_)
+      return found.cannot_judge(kUndelivered, "this run was not held against one without faults");
     std::map<NodeId, std::vector<NodeId>> readers;
-    for (const auto& [writer, reader] : arrivals_.misses())
-      if (arrivals_.taken(writer) < arrivals_.enough())
-        found.cannot_judge(kUndelivered, fmt::format("node {} took too few new writes", writer));
-      else if (!scenario_.faults.empty() && !calm_)
-        found.cannot_judge(kUndelivered, "this run was not held against one without faults");
-      else if (is_wrong(writer, reader))
-        readers[writer].push_back(reader);
-      else if (calm_ && !calm_->contains({writer, reader}) &&
-               arrivals_.misses().size() > calm_misses_in_wait())
-        found.cannot_judge(kUndelivered, fmt::format("new writes of node {} do not reach node {}, but one of "
-                                                     "them may have taken the role of a node that is gone",
-                                                     writer, reader));
-      else if (calm_ && calm_->contains({writer, reader}) && is_cut_off(writer, reader))
-        found.cannot_judge(
-            kUndelivered,
-            fmt::format("even without faults, new writes of node {} do not reach node {}", writer, reader));
+    for (const auto& [writer, reader] : shortfall.wrong) readers[writer].push_back(reader);
     for (const auto& [writer, its_readers] : readers)
       found.add(kUndelivered, finding_of(writer, its_readers));
+    if (readers.empty() && shortfall.lower && calm_ && arrivals_.wait()->needs_all)
+      found.add(kWarning, warning_of(*shortfall.lower));
+    if (!readers.empty()) warn_beside_known_loss(found);
+    for (const NodeId node : shortfall.cut_off)
+      found.cannot_judge(
+          kUndelivered,
+          fmt::format("node {} is cut off from new writes, but few of them arrive even without faults",
+                      node));
     note_gaps(found);
   }
 
  private:
-  bool shows_any(NodeId reader) const {
-    for (NodeId writer = 0; writer < history_.nodes(); ++writer)
-      if (arrivals_.reached(writer).contains(reader)) return true;
-    return false;
-  }
-
-  /// Counts the misses without faults among the nodes that this run awaits.
-  std::size_t calm_misses_in_wait() const {
-    const std::set<NodeId>& nodes = arrivals_.wait().value().nodes;
-    return static_cast<std::size_t>(std::ranges::count_if(calm_.value(), [&](const auto& each) {
-      return nodes.contains(each.first) && nodes.contains(each.second);
-    }));
-  }
-
-  bool is_cut_off(NodeId writer, NodeId reader) const {
-    return arrivals_.reached(writer).empty() || !shows_any(reader);
-  }
-
-  /// A program may keep some writes from some nodes by design, and faults may swap the roles of those nodes.
-  bool is_wrong(NodeId writer, NodeId reader) const {
-    if (!calm_) return is_cut_off(writer, reader);
-    return !calm_->contains({writer, reader}) && arrivals_.misses().size() > calm_->size();
-  }
-
   void note_gaps(measure::Programs& found) const {
-    bool has_arrivals = false;
-    for (NodeId node = 0; node < history_.nodes(); ++node) {
-      has_arrivals |= !arrivals_.reached(node).empty();
+    for (NodeId node = 0; node < history_.nodes(); ++node)
       if (history_.is_up(node) && !arrivals_.wait().value().nodes.contains(node))
         found.cannot_judge(kUndelivered, fmt::format("node {} has an excuse or another finding", node));
-    }
-    if (!has_arrivals) found.cannot_judge(kUndelivered, "no node showed a new write of another one");
+      else if (arrivals_.misses_from(node) && !arrivals_.has_share(node))
+        found.cannot_judge(kUndelivered, fmt::format("node {} took too few new writes", node));
+    if (arrivals_.shares().received.empty())
+      found.cannot_judge(kUndelivered, "no node showed a new write of another one");
+  }
+
+  /// An entry of [[known]] for a lost version accepts our findings, but must not hide them.
+  void warn_beside_known_loss(measure::Programs& found) const {
+    const Rulings rulings = judge(scenario_, found.findings, history_.excuses().all());
+    const auto hidden = std::ranges::find_if(rulings.all, [](const Ruling& each) {
+      return each.figure->name == kUndelivered && each.standing == Standing::follows && each.entry.empty();
+    });
+    if (hidden != rulings.all.end() && !rulings.has_new_failure()) found.add(kWarning, hidden->finding);
   }
 
   /// Any node may have had to pass the writes on, so the excuse of any node applies.
+  measure::Scope scope() const {
+    measure::Scope made = {symptoms_of_a_miss(scenario_), {{kInitiator}}, began_, now_};
+    if (history_.is_any_down() &&
+        !history_.islands_since(began_).empty())  // The dead node may have been a relay.
+      made.symptoms.push_back(measure::Symptom::refusal);
+    return made;
+  }
+
+  measure::Finding warning_of(const Shortfall::LowerShare& lower) const {
+    const history::Share& now = lower.now;
+    const std::string share = rounded_share(now.value);
+    return {
+        .text = fmt::format(
+            "fewer new writes arrive after the faults: from {} to {}, {}. Without faults, that share is {}",
+            shown_time(began_), shown_time(now_),
+            lower.is_of_reader
+                ? fmt::format("node {} showed {} of the writes of an average other node", now.node, share)
+                : fmt::format("an average other node showed {} of the writes of node {}", share, now.node),
+            rounded_share(lower.without_faults)),
+        .flaw = kFewerArrive,
+        .node = now.node,
+        .scope = scope()};
+  }
+
   measure::Finding finding_of(NodeId writer, const std::vector<NodeId>& readers) const {
+    std::uint32_t most = 0;
+    for (const NodeId reader : readers) most = std::max(most, arrivals_.shown(writer, reader));
     measure::Finding finding = {
         .text = fmt::format(
             "new writes do not arrive: node {} acknowledged {} from {} to {}, while no fault acted, "
-            "and {} showed none of them{}",
+            "and {} showed {} of them{}",
             writer, shown_count(arrivals_.taken(writer), "write"), shown_time(began_), shown_time(now_),
-            nodes_in_words(readers), calm_ ? ". Without faults, they arrive" : ""),
+            nodes_in_words(readers),
+            most == 0 ? "none" : fmt::format("{} {}", readers.size() == 1 ? "only" : "at most", most),
+            !calm_             ? ""
+            : calm_->loses_any ? ". Without faults, clearly more arrive"
+                               : ". Without faults, they arrive"),
         .flaw = kNeverDelivers,
         .node = writer,
-        .scope = {symptoms_of_a_miss(scenario_), {{kInitiator}}, began_, now_}};
-    if (history_.is_any_down() &&
-        !history_.islands_since(began_).empty())  // The dead node may have been a relay.
-      finding.scope.symptoms.push_back(measure::Symptom::refusal);
+        .scope = scope()};
     // If lost versions fail, or are known, a node that lacks them has this failure already.
     finding.part_of = {kMissing, readers.front()};
     return calm_ ? finding : without_faults(finding);
@@ -146,7 +157,7 @@ class NewWrites final : public Check {
   const scenario::Scenario& scenario_;
   const history::History& history_;
   const history::Arrivals& arrivals_;
-  std::optional<history::Misses> calm_;
+  std::optional<history::CalmWrites> calm_;
   Tick began_ = kNever;
   Tick now_ = 0;
 };
@@ -173,15 +184,13 @@ std::set<NodeId> nodes_to_await(const Context& context) {
 
 Kind new_writes() {
   return {.name = "new writes",
-          .figures =
-              {{.name = kUndelivered,
-                .meaning =
-                    "nodes whose new writes never reach some other node after the faults; try fails on them",
-                .zero = Figure::Zero::wished,
-                .may_mend = true,
-                .title = "New writes of node {node} do not arrive",
-                .none = "this needs \"write\" and \"read\" in [nodes], and versions",
-                .is_optional = true}},
+          .figures = {{.name = kUndelivered,
+                       .meaning = "nodes whose new writes do not arrive after the faults; try fails on them",
+                       .zero = Figure::Zero::wished,
+                       .may_mend = true,
+                       .title = "New writes of node {node} do not arrive",
+                       .none = "this needs \"write\" and \"read\" in [nodes], and versions",
+                       .is_optional = true}},
           .applies =
               [](const scenario::Scenario& scenario) {
                 return scenario::has_last_writes(scenario) &&

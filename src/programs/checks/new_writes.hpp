@@ -1,6 +1,6 @@
 #pragma once
 
-// New writes arrive: after the faults, each node shows some of the last writes of each other node.
+// New writes arrive: after the faults, clients repeat the workload. shortfall.hpp has the rule.
 
 #include <set>
 

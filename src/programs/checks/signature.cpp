@@ -17,7 +17,6 @@ namespace {
 
 using scenario::Pattern;
 
-
 /// The field with the message, if the line is logfmt or JSON. Else the whole line.
 std::string_view message_of(std::string_view line) {
   static const Pattern field(
@@ -90,7 +89,8 @@ std::string on_one_line(std::string_view text) {
 
 std::string stem_of(const measure::Finding& finding) {
   const Figure* const figure = figure_named(finding.figure);
-  const std::string kind = figure != nullptr && figure->is_loss ? "lost-version" : finding.flaw.kind;
+  const std::string kind =
+      figure != nullptr && figure->is_loss ? std::string(kLostVersion) : finding.flaw.kind;
   return finding.mark.empty() ? kind : kind + ": " + finding.mark;
 }
 

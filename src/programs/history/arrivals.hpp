@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "programs/history/record.hpp"
@@ -12,10 +13,13 @@
 
 namespace hearsay::history {
 
+/// Each pair has a writer, and a node that lacks some of its last writes.
+using Misses = std::set<std::pair<NodeId, NodeId>>;
+
 class Arrivals {
  public:
-  static constexpr std::uint32_t kLeastWrites = 20;
-  static constexpr std::uint32_t kMostWrites = 200;
+  /// A node whose writes do not all arrive gets so many in each wait. Its share is unknown with fewer.
+  static constexpr std::uint32_t kSample = 20;
 
   /// `duties` must outlive this object.
   Arrivals(NodeId nodes, const std::vector<scenario::Duties>& duties) : duties_(duties), writers_(nodes) {}
@@ -26,23 +30,28 @@ class Arrivals {
   const std::optional<ArrivalWait>& wait() const { return wait_; }
 
   /// Returns how many last writes a node was sent, and how many it acknowledged.
-  std::uint32_t sent(NodeId writer) const { return writers_[writer].sent; }
+  std::uint32_t sent(NodeId writer) const {
+    return static_cast<std::uint32_t>(writers_[writer].writes.size());
+  }
   std::uint32_t taken(NodeId writer) const { return writers_[writer].taken; }
 
-  /// Returns the other nodes that have shown a last write of this one.
-  const std::set<NodeId>& reached(NodeId writer) const { return writers_[writer].reached; }
+  /// Returns how many acknowledged writes a reader has shown. In a map, a write stands for the earlier ones
+  /// of its node.
+  std::uint32_t shown(NodeId writer, NodeId reader) const;
 
   /// Returns the misses among the nodes of the wait. Each of their writers has acknowledged a write.
   const Misses& misses() const { return misses_; }
   bool misses_from(NodeId writer) const;
   bool misses_at(NodeId reader) const;
 
-  /// Returns how many lost writes show that a miss is no bad luck. The more writes other pairs of nodes have
-  /// needed, the more it takes.
-  std::uint32_t enough() const;
+  /// Returns how many writes a node should have taken by the end of this wait.
+  std::uint32_t wanted(NodeId writer) const;
 
-  /// Returns how many writes clients make before they give up.
-  std::uint32_t wanted() const { return wait_ && wait_->insists ? kMostWrites : enough(); }
+  bool has_share(NodeId writer) const { return taken(writer) >= (misses_from(writer) ? kSample : 1); }
+  Shares shares() const;
+
+  /// Whether a client may have missed a write, because its subscription was broken off.
+  bool has_blind_spot() const { return has_blind_spot_; }
 
   /// A reader showed none of the last writes of a writer in this time, and then showed one.
   struct Delay {
@@ -63,19 +72,21 @@ class Arrivals {
  private:
   struct Writer {
     Tick first_taken = kNever;
-    std::uint32_t sent = 0;
     std::uint32_t taken = 0;
-    std::set<NodeId> reached = {};
+    std::vector<Version> writes = {};
   };
 
   struct Write {
     NodeId writer;
-    std::uint32_t earlier;  // Its node had acknowledged so many before.
+    bool has_key;
+    bool is_taken = false;
+    std::set<NodeId> readers = {};
   };
 
   void take(const Operation& write);
   void take(const Arrival& arrival);
-  void add_misses_of(NodeId writer);
+  std::vector<NodeId> readers_of(NodeId writer) const;
+  void update_misses_of(NodeId writer);
 
   const std::vector<scenario::Duties>& duties_;
   std::vector<Writer> writers_;
@@ -83,7 +94,8 @@ class Arrivals {
   std::optional<ArrivalWait> wait_;
   Misses misses_;
   Delay longest_delay_;
-  std::uint32_t most_lost_ = 0;  // Some pair has lost so many writes before one arrived.
+  std::uint32_t waits_ = 0;
+  bool has_blind_spot_ = false;
 };
 
 }  // namespace hearsay::history

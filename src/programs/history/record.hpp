@@ -173,21 +173,34 @@ struct Arrival {
   Tick at = 0;
 };
 
-/// Clients now repeat the last writes, until these nodes show those of each other.
+/// Clients now repeat the workload at these nodes, and wait for its writes.
 struct ArrivalWait {
   Tick at;
   std::set<NodeId> nodes;
-  Duration length;       ///< They do not give up sooner.
-  bool insists = false;  ///< It follows a wait that left misses. Clients make the most writes that they may.
+  Duration length;                 ///< They do not give up sooner.
+  std::uint32_t least_writes = 1;  ///< Each node gets so many, even if all of them arrive.
+  bool needs_all = true;           ///< If false, a node need only show one write of each other node.
 };
 
-/// Each pair has a writer, and a node that shows none of its last writes.
-using Misses = std::set<std::pair<NodeId, NodeId>>;
+/// The part of some last writes that has arrived.
+struct Share {
+  double value = 0;
+  NodeId node = 0;
+  std::uint32_t writes = 0;
+};
 
-/// The same seed has these misses without faults.
-struct CalmMisses {
-  Misses misses;
-  Duration longest_delay = 0;  ///< The last writes that did arrive took at most so long.
+/// Each list has one share for each node, the lowest first.
+struct Shares {
+  std::vector<Share> heard = {};     ///< of its writes, at any other node
+  std::vector<Share> spread = {};    ///< of its writes, at the average other node
+  std::vector<Share> received = {};  ///< of the writes of the average other node that is heard
+};
+
+/// The same seed delivers its last writes so well without faults.
+struct CalmWrites {
+  Shares shares;
+  bool loses_any = false;
+  Duration longest_delay = 0;  ///< A node shows the first write of another one after at most so long.
 };
 
 struct NodeChange {
@@ -357,7 +370,7 @@ struct Ghost {
 using Record = std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message,
                             LogLine, Hint, PhaseChange, Step, measure::Finding, Statement, Assertion,
                             measure::Usage, Calm, FoundRight, Round, Inquiry, Cue, SelfBelief, BoundAction,
-                            Printed, OpenFaults, Arrival, ArrivalWait, CalmMisses, Identified, Ghost>;
+                            Printed, OpenFaults, Arrival, ArrivalWait, CalmWrites, Identified, Ghost>;
 
 /// Whether the run enters this phase with the record.
 inline bool enters(const Record& record, Phase phase) {

@@ -29,15 +29,19 @@ std::uint32_t LastWrites::key_of(NodeId node) const {
   return scenario::is_map(scenario_) ? 1 + node % scenario_.publish.keys : 0;
 }
 
-/// Nodes that share a key would overwrite each other, so they take turns. A node may refuse some of its
-/// writes, so it gets up to twice as many.
-bool LastWrites::repeats(NodeId node) const {
+/// A node may refuse some of its writes, so it gets up to twice as many.
+bool LastWrites::has_too_few(NodeId node) const {
   const history::Arrivals& arrivals = history_.arrivals();
-  return arrivals.misses_from(node) && arrivals.taken(node) <= arrivals.wanted() &&
-         arrivals.sent(node) <= 2 * arrivals.wanted() &&
-         (key_of(node) == 0 || std::ranges::none_of(asked_, [&](NodeId other) {
-            return other < node && key_of(other) == key_of(node) && arrivals.misses_from(other);
-          }));
+  return has_taken(node) && arrivals.taken(node) < arrivals.wanted(node) &&
+         arrivals.sent(node) <= 2 * arrivals.wanted(node);
+}
+
+/// Nodes that share a key would overwrite each other, so they take turns.
+bool LastWrites::repeats(NodeId node) const {
+  return has_too_few(node) && (key_of(node) == 0 || std::ranges::none_of(asked_, [&](NodeId other) {
+                                 return other < node && key_of(other) == key_of(node) &&
+                                        (has_too_few(other) || history_.arrivals().misses_from(other));
+                               }));
 }
 
 bool LastWrites::needs_more() const {
@@ -87,10 +91,9 @@ void LastWrites::observe(const history::Record& record) {
   Node& own = nodes_[write->node];
   if (own.open != write->number) return;
   const std::optional<history::ArrivalWait>& wait = history_.arrivals().wait();
-  const Duration longest = !wait ? kClientWaits
-                           : wait->insists
-                               ? wait->length / history::Arrivals::kMostWrites
-                               : std::max(kSecond, wait->length / history::Arrivals::kLeastWrites);
+  const Duration longest = !wait || !has_taken(write->node)
+                               ? kClientWaits
+                               : std::max(kSecond, wait->length / 2 / history::Arrivals::kSample);
   own.open = 0;
   own.due = write->completed + std::min<Duration>(++own.tries * kSecond, longest);
 }

@@ -13,7 +13,7 @@
 namespace hearsay::workload {
 
 /// Each node that has a client gets one write after the other, until it takes one. During an ArrivalWait, it
-/// gets more until each other node has shown one of them, or until it has had enough to tell.
+/// gets as many as `Arrivals::wanted` says.
 class LastWrites final : public history::Observer {
  public:
   /// Both must outlive it.
@@ -29,7 +29,7 @@ class LastWrites final : public history::Observer {
   NodeId nodes() const;
   NodeId takers() const;
 
-  /// Whether some node whose writes do not arrive has had too few to tell.
+  /// Whether some node has had too few writes in this wait.
   bool needs_more() const;
 
   /// How many writes have ended at each node that has taken none, at least.
@@ -44,6 +44,7 @@ class LastWrites final : public history::Observer {
 
   bool has_taken(NodeId node) const { return history_.arrivals().taken(node) > 0; }
   std::uint32_t key_of(NodeId node) const;
+  bool has_too_few(NodeId node) const;
   bool repeats(NodeId node) const;
   Tick due(NodeId node) const;
 
