@@ -92,6 +92,7 @@ void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::u
   into->lacking += next->lacking;
   into->cut_short |= next->cut_short;
   into->has_fallen |= next->has_fallen;
+  if (into->filter_error.empty()) into->filter_error = next->filter_error;
   into->unjudged_steps = std::max(into->unjudged_steps, next->unjudged_steps);
   into->work += next->work;
   into->effort += next->effort;

@@ -265,6 +265,10 @@ struct Programs {
   /// failed before. Stores do not keep it.
   std::size_t unjudged_steps = 0;
 
+  /// The error of a jq filter that has kept a check from judging the end of a run. It is empty if there is
+  /// none.
+  std::string filter_error = {};
+
   /// So many nodes have crashed that no cluster was left to judge. Stores do not keep it.
   bool has_fallen = false;
 

@@ -150,6 +150,7 @@ class AskReader {
     if (ask_.match.empty() && (!ask_.jq.empty() || key_ == "identity")) {
       ask_.match = R"(^\s*(\S(?:.*\S)?))";
       ask_.needs_truth = !watches() && key_ != "agree";
+      ask_.needs_only_truths = is_invariant();
     }
     if (key_ == "read" && ask_.match.empty()) ask_.match = R"(\d+)";
     ask_.takes_any_number = ask_.match == R"(\d+)" || ask_.match == R"((\d+))";

@@ -123,7 +123,7 @@ class CompiledFilter {
     TimeLimit limit(kLongestFilter, [this] { jq_halt(state_, jv_invalid(), jv_invalid()); });
     jv result = jq_next(state_);
     for (; jv_get_kind(result) != JV_KIND_INVALID && bytes_ <= kMostFilteredBytes; result = jq_next(state_))
-      add(result, made.lines);
+      add(result, made);
     made.error = jv_get_kind(result) == JV_KIND_INVALID ? message_of_jv(result) : text_of_jv(result);
     if (limit.end() || bytes_ > kMostFilteredBytes)
       throw CannotRun(
@@ -131,13 +131,14 @@ class CompiledFilter {
                       shortened(filter_), kLongestFilter / kSecond, kMostFilteredBytes >> 20));
   }
 
-  void add(jv result, std::vector<std::string>& lines) {
+  void add(jv result, Filtered& made) {
     bytes_ += 1;
+    made.has_null |= jv_get_kind(result) == JV_KIND_NULL;
     if (jv_get_kind(result) == JV_KIND_NULL) return;
     const std::string text = text_of_jv(result);
     for (std::size_t begin = 0, end = 0; end < text.size() || begin == 0; begin = end + 1) {
       end = std::min(text.find('\n', begin), text.size());
-      bytes_ += sizeof(std::string) + lines.emplace_back(text, begin, end - begin).size();
+      bytes_ += sizeof(std::string) + made.lines.emplace_back(text, begin, end - begin).size();
     }
   }
 
@@ -194,6 +195,12 @@ std::string mistake_in_filter(const std::string& filter) {
     return "it has an integer beyond 2^53. Put that in quotes, since such an integer reaches the filter as a "
            "string";
   return BorrowedFilter(filter)->mistake();
+}
+
+std::string_view release_of_jq() {
+  return !mistake_in_filter("if . then . end").empty() ? "1.6"
+         : !mistake_in_filter("trim").empty()          ? "1.7"
+                                                       : "1.8 or later";
 }
 
 Filtered filtered(const std::string& filter, std::string_view text) {

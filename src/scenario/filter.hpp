@@ -13,12 +13,18 @@ struct Filtered {
   /// Each result is a line, and a string has no quotes. A null gives no line.
   std::vector<std::string> lines = {};
 
+  bool has_null = false;
+
   bool is_json = true;
   std::string error = {};  ///< It says why the text is no JSON, or why the filter failed.
 };
 
 /// Returns why the text is no filter. It is empty if it is one.
 std::string mistake_in_filter(const std::string& filter);
+
+/// The release of the jq library, such as "1.6". It has no function for that, so this tests what each release
+/// has added.
+std::string_view release_of_jq();
 
 /// Gives each JSON value of the text to a valid filter. An integer that a double cannot hold becomes a
 /// string, so that it keeps its digits. Threads may call this at once. Throws CannotRun if the filter does

@@ -41,8 +41,9 @@ struct Ask {
   bool takes_any_number = false;  ///< of `read`: its pattern may also find numbers that are no versions
   std::map<std::string, std::string> headers = {};  ///< of http, with placeholders
   std::optional<std::string> json = {};             ///< a pointer to the part of the answer that counts
-  std::string jq = {};       ///< The patterns see only the results of this filter, unless it is empty.
-  bool needs_truth = false;  ///< It has no pattern, so its filter must give something else than false.
+  std::string jq = {};             ///< The patterns see only the results of this filter, unless it is empty.
+  bool needs_truth = false;        ///< It has no pattern, so its filter must give something else than false.
+  bool needs_only_truths = false;  ///< No result of that filter may be false or null.
   std::string list =
       {};  ///< of log: a pattern for the part of a line that lists all; `match` finds each in it
   std::string names = {};   ///< of `members`: what the program calls each node, with placeholders

@@ -71,10 +71,38 @@ TEST_F(Identities, ALifeThatOnePeerLogsIsOwedByAll) {
 }
 
 TEST_F(Identities, AFilterThatCannotWorkIsNamed) {
-  EXPECT_THAT(restarted(described("", ".[] | (")).err, HasSubstr("is no filter of jq"));
+  EXPECT_THAT(restarted(described("", ".[] | (")).err, HasSubstr("is no filter of jq 1."));
   EXPECT_THAT(restarted(described("", ".members[]")).err, HasSubstr("Cannot index array"));
   EXPECT_THAT(restarted(described("", ".[] | select(.id == 9007199254740993)")).err,
               HasSubstr("Put that in quotes"));
+}
+
+TEST_F(Identities, TheErrorOfAFilterIsNeitherACrashNorAPass) {
+  const Ended alone = command("run", described("nulls") + fault("death", "kill", "nodes = [1, 2]\nat = '2s'"),
+                              {"--repeat", "1"});
+  EXPECT_EQ(alone.exit_code, 2) << alone.out;
+  EXPECT_THAT(alone.out, HasSubstr("the jq filter of \"members\""));
+  const std::string always =
+      "invariants.keys = { http = 'GET /members', jq = 'all(.[]; .key)', always = true }\n";
+  const Ended cut = command(
+      "run", described("nulls") + always + fault("cut", "partition", "between = [0, '*']\nfor = '8s'"),
+      {"--repeat", "1"});
+  EXPECT_EQ(cut.exit_code, 2) << cut.out;
+}
+
+TEST_F(Identities, OneFalseResultBreaksAnInvariant) {
+  const auto with = [&](const std::string& filter) {
+    return command("run", described("") + "invariants.all = { http = 'GET /id', jq = '" + filter + "' }\n",
+                   {"--repeat", "1"})
+        .exit_code;
+  };
+  EXPECT_EQ(with("true, true"), 0);
+  EXPECT_EQ(with("true, false"), 1);
+}
+
+TEST_F(Identities, ANodeMayTakeANewOneWithoutARestart) {
+  const Ended ended = command("run", described("renews"), {"--repeat", "1", "--set", "run.length=30s"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.out;
 }
 
 TEST_F(Identities, InitDraftsRequestsForAnApi) {

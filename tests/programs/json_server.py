@@ -1,6 +1,6 @@
 """A gossip server with a JSON API and a log in JSON. Each life has a random key, and peers know only the keys.
 
-    json_server.py ADDRESS PEERS [--token=TOKEN] [haunted] [no-api] [views] [shuns=ADDRESS]
+    json_server.py ADDRESS PEERS [--token=TOKEN] [haunted] [no-api] [views] [nulls] [renews] [shuns=ADDRESS]
 """
 import json
 import os
@@ -49,18 +49,24 @@ def answer(request):
         store(int(body))
         return 200, {}
     members = [{"key": key, "state": "alive" if key in alive else "dead"} for key in heard]
+    if "nulls" in QUIRKS and not alive:
+        members = None
     data = {"count": len(items), "items": sorted(items)}
     routes = {"GET /id": {"key": KEY}, "GET /members": members, "GET /items": data}
     return (200, routes[route]) if route in routes and "no-api" not in QUIRKS else (404, {})
 
 
 def main():
+    global KEY
+    renews = time.time() + 12 if "renews" in QUIRKS else float("inf")
     udp = socket.socket(type=socket.SOCK_DGRAM)
     udp.bind((ADDRESS, 8000))
     api = socket.create_server((ADDRESS, 8000))
     log("started", own_key=KEY)
     due = 0
     while True:
+        if time.time() >= renews:
+            KEY, renews = "k2" + os.urandom(6).hex(), float("inf")
         if time.time() >= due:
             due = time.time() + 1
             look()

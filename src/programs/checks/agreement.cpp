@@ -211,7 +211,8 @@ Kind agreement() {
               },
           .needs = "nobody asks the nodes; this needs a server with \"agree\" in [nodes]",
           .make = make<Agreement>,
-          .subject = "agreement"};
+          .subject = "agreement",
+          .request = "agree"};
 }
 
 }  // namespace hearsay::checks

@@ -65,6 +65,10 @@ struct Kind {
 
   /// What it looks for, in the list of what `try` has checked: "lost versions". Empty: it is not listed.
   std::string_view subject = {};
+
+  /// The request in [nodes] whose answers it judges. It judges nothing while the jq filter of that request
+  /// fails.
+  std::string_view request = {};
 };
 
 /// A figure that counts findings which only warn.

@@ -66,9 +66,19 @@ Tick Checks::content_since() const {
   return latest;
 }
 
+/// Whether the error of a jq filter hides the answers that a check needs. If so, this notes that in `found`.
+bool Checks::is_blinded(const Kind& kind, measure::Programs& found) const {
+  const std::string error = history_.filter_errors().open_error(kind.request);
+  if (error.empty()) return false;
+  for (const Figure& figure : kind.figures) found.cannot_judge(figure.name, error);
+  found.filter_error = error;
+  return true;
+}
+
 void Checks::conclude(measure::Programs& found) const {
   const std::size_t earlier = found.findings.size();
-  for (const Entry& entry : all_) entry.check->conclude(found);
+  for (const Entry& entry : all_)
+    if (!is_blinded(*entry.kind, found)) entry.check->conclude(found);
   const bool has_faults = std::ranges::any_of(
       scenario_.faults, [](const scenario::Fault& each) { return each.effect != scenario::Effect::settles; });
   for (measure::Finding& finding : std::span(found.findings).subspan(earlier)) {
@@ -163,7 +173,7 @@ void Checks::finish(const std::string& why_broken_off) {
     if (entry.check->is_in_doubt())
       judge_nothing(*entry.kind, why_broken_off.empty() ? "this run was not held against one without faults"
                                                         : why_broken_off);
-    entry.check->finish(found_);
+    if (!is_blinded(*entry.kind, found_)) entry.check->finish(found_);
   }
 }
 

@@ -91,6 +91,7 @@ class Checks {
   void conclude(measure::Programs& found) const;
 
   void add_kept(std::vector<measure::Finding>& findings) const;
+  bool is_blinded(const Kind& kind, measure::Programs& found) const;
   void judge_nothing(const Kind& kind, const std::string& why);
 
   const scenario::Scenario& scenario_;

@@ -245,7 +245,8 @@ Kind data_recovery() {
                 return scenario.programs.server && scenario.publish.versions > 0 && !scenario.faults.empty();
               },
           .make = make<DataRecovery>,
-          .subject = "data that recovers slowly"};
+          .subject = "data that recovers slowly",
+          .request = "read"};
 }
 
 }  // namespace hearsay::checks

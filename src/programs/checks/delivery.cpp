@@ -123,7 +123,8 @@ Kind delivery() {
                 return scenario.publish.versions > 0 && !scenario::is_map(scenario);
               },
           .make = make<Delivery>,
-          .subject = "lost versions"};
+          .subject = "lost versions",
+          .request = "read"};
 }
 
 }  // namespace hearsay::checks

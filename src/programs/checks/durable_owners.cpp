@@ -86,7 +86,8 @@ Kind durable_owners() {
                    expectation_on(kForgotten, scenario) != nullptr;
           },
       .make = make<DurableOwners>,
-      .subject = "versions that survive a kill of their owner"};
+      .subject = "versions that survive a kill of their owner",
+      .request = "read"};
 }
 
 }  // namespace hearsay::checks

@@ -96,7 +96,8 @@ inline const measure::Flaw kNeverDelivers = {"never-delivers",
                                              "new writes should reach the other nodes while no fault acts"};
 inline const measure::Flaw kNoRestart = {"no-restart", "a node should also start after a crash"};
 inline const measure::Flaw kHang = {"hang", "a node should finish its work, and wait for messages"};
-inline const measure::Flaw kFilterFails = {"filter-fails", "a filter should take each line of JSON"};
+inline const measure::Flaw kFilterFails = {"filter-fails",
+                                           "a filter should work for each answer and each line of JSON"};
 inline const measure::Flaw kDeadlock = {"deadlock", "a thread should not wait for ever"};
 inline const measure::Flaw kCrash = {"crash", "a node should keep running, whatever it receives"};
 

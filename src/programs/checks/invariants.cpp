@@ -62,6 +62,9 @@ measure::Finding finding_of(const history::Inquiry& inquiry, const scenario::Ask
 namespace {
 
 std::string why_unanswered(const history::Inquiry& inquiry) {
+  if (inquiry.has_filter_error)
+    return fmt::format("the invariant {} is unknown on node {}: {}", quote(inquiry.invariant), inquiry.node,
+                       inquiry.failure);
   return fmt::format("node {} gave no answer to the invariant {}: {}", inquiry.node, quote(inquiry.invariant),
                      inquiry.failure);
 }
@@ -168,6 +171,10 @@ class Always final : public Check {
           fmt::format("node {} has broken the invariant {} ever since a step that \"except\" names",
                       inquiry->node, quote(name));
       return;
+    }
+    if (inquiry->has_filter_error && !inquiry->is_excepted && context_.history.has_begun()) {
+      context_.found.cannot_judge(kFigure, why_unanswered(*inquiry));
+      if (kWarns) note_doubt(context_.found, name, why_unanswered(*inquiry));
     }
     if (inquiry->holds)
       unjudged_.erase(name);

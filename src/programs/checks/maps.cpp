@@ -212,7 +212,8 @@ Kind maps() {
           },
       .needs = "no key is overwritten; this needs a server whose \"write\" in [nodes] has {key}",
       .make = make<Maps>,
-      .subject = "keys that differ or come back"};
+      .subject = "keys that differ or come back",
+      .request = "read"};
 }
 
 }  // namespace hearsay::checks

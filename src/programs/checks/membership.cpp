@@ -192,7 +192,8 @@ Kind membership() {
       .applies = scenario::has_members,
       .needs = "nobody tells whom nodes believe alive; this needs a server with \"members\" in [nodes]",
       .make = make<Membership>,
-      .subject = "who is believed alive"};
+      .subject = "who is believed alive",
+      .request = "members"};
 }
 
 }  // namespace hearsay::checks

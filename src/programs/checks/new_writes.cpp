@@ -197,7 +197,8 @@ Kind new_writes() {
                        (scenario.programs.server || expectation_on(kUndelivered, scenario) != nullptr);
               },
           .make = make<NewWrites>,
-          .subject = "that new writes arrive"};
+          .subject = "that new writes arrive",
+          .request = "read"};
 }
 
 }  // namespace hearsay::checks

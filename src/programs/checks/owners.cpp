@@ -77,7 +77,8 @@ Kind owners() {
           },
       .needs = "versions have no owners; this needs owned = true in [nodes]",
       .make = make<Owners>,
-      .subject = "versions that outlive their owner"};
+      .subject = "versions that outlive their owner",
+      .request = "read"};
 }
 
 }  // namespace hearsay::checks

@@ -82,8 +82,11 @@ class TimedInvariants final : public Check {
     own->second = is_due || (inquiry.holds == true && !may_break_later(own->first)) ? inquiry.asked : kEver;
     if (auto silence = inquiry.holds ? silences_.extract(own->first) : Findings::node_type())
       context_.found.add(kFigure, std::move(silence.mapped()));
-    if (!is_due || inquiry.holds == true || (ask.is_always && !inquiry.is_excepted) ||
-        !late_.emplace(own->first, start()).second)
+    if (is_due && inquiry.has_filter_error)
+      unknown_.emplace(own->first, fmt::format("the invariant {} is unknown at its bound: {}",
+                                               quote(inquiry.invariant), inquiry.failure));
+    if (!is_due || inquiry.has_filter_error || inquiry.holds == true ||
+        (ask.is_always && !inquiry.is_excepted) || !late_.emplace(own->first, start()).second)
       return;
     measure::Finding finding = finding_of(
         inquiry, ask,
@@ -116,6 +119,8 @@ class TimedInvariants final : public Check {
         why_unsure_ =
             fmt::format("the quiet time was over before the bound of the invariant {}", quote(asked.first));
         misses[bound] = why_unsure_;
+      } else if (unknown_.contains(asked)) {
+        misses[bound] = why_unsure_ = unknown_.at(asked);
       } else if (silences_.contains(asked)) {
         misses[bound] = why_silent(asked);
       } else {
@@ -134,6 +139,7 @@ class TimedInvariants final : public Check {
   std::set<std::pair<Asked, Tick>> late_;  // Each wait gives one finding for each node and invariant.
   std::map<Asked, Tick> broken_;           // The last question that found it broken came at this time.
   Findings silences_;
+  std::map<Asked, std::string> unknown_;  // A jq filter has failed at the bound.
   JudgedBounds bounds_;
   std::string why_unsure_;
   bool has_new_death_ = false;  // A node has died for good in this round.

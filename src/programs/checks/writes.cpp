@@ -143,7 +143,8 @@ Kind writes() {
                          "Node {node} takes no writes beside a dead node")},
       .applies = scenario::has_last_writes,
       .make = make<Writes>,
-      .subject = "writes after the faults"};
+      .subject = "writes after the faults",
+      .request = "write"};
 }
 
 }  // namespace hearsay::checks

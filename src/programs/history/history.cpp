@@ -53,6 +53,7 @@ void History::add(const Record& record) {
       std::max(packet->from, packet->to) < nodes())
     delivered_[std::size_t{packet->from} * nodes() + packet->to] = packet->at;
   arrivals_.observe(record);
+  filter_errors_.observe(record);
   disturbances_.observe(record);
   holdings_.observe(record);
   entries_.observe(record);

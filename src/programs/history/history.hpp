@@ -13,6 +13,7 @@
 #include "programs/history/disturbances.hpp"
 #include "programs/history/entries.hpp"
 #include "programs/history/excuses.hpp"
+#include "programs/history/filter_errors.hpp"
 #include "programs/history/holdings.hpp"
 #include "programs/history/last_lines.hpp"
 #include "programs/history/lives.hpp"
@@ -87,6 +88,7 @@ class History {
 
   const Arrivals& arrivals() const { return arrivals_; }
   const Disturbances& disturbances() const { return disturbances_; }
+  const FilterErrors& filter_errors() const { return filter_errors_; }
   const Holdings& holdings() const { return holdings_; }
   const Entries& entries() const { return entries_; }
   const Outages& outages() const { return outages_; }
@@ -135,6 +137,7 @@ class History {
   std::vector<Hint> hints_;
   Arrivals arrivals_{nodes(), duties_};
   Disturbances disturbances_;
+  FilterErrors filter_errors_;
   bool has_calm_actions_ = false;
   std::vector<Tick> delivered_ =
       std::vector<Tick>(beliefs_.size(), kEver);  // It has the last packet of each link.

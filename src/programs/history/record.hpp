@@ -86,6 +86,14 @@ struct Silence {
   About about;
 };
 
+/// The jq filter of a request has raised an error for a node's answer. That is a mistake of the description.
+struct FilterError {
+  Tick at;
+  NodeId node;
+  std::string request;  ///< its key in [nodes]
+  std::string error;    ///< Empty: a later request has ended without such an error.
+};
+
 /// A node has changed its mind about another one. What a node believes is unknown until a read shows it.
 struct Belief {
   Tick at;
@@ -132,6 +140,7 @@ struct Inquiry {
   Tick asked = at;
   bool is_excepted = false;           ///< The cluster is not yet right after a step that "except" names.
   bool follows_other_action = false;  ///< Since that step, a node was told an action that it does not name.
+  bool has_filter_error = false;      ///< The node has answered, but the jq filter has failed.
 };
 
 /// A fault that waited for a line of a log, or for roles, opens at this time.
@@ -367,10 +376,11 @@ struct Ghost {
   bool is_alive;
 };
 
-using Record = std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message,
-                            LogLine, Hint, PhaseChange, Step, measure::Finding, Statement, Assertion,
-                            measure::Usage, Calm, FoundRight, Round, Inquiry, Cue, SelfBelief, BoundAction,
-                            Printed, OpenFaults, Arrival, ArrivalWait, CalmWrites, Identified, Ghost>;
+using Record =
+    std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message, LogLine,
+                 Hint, PhaseChange, Step, measure::Finding, Statement, Assertion, measure::Usage, Calm,
+                 FoundRight, Round, Inquiry, Cue, SelfBelief, BoundAction, Printed, OpenFaults, Arrival,
+                 ArrivalWait, CalmWrites, Identified, Ghost, FilterError>;
 
 /// Whether the run enters this phase with the record.
 inline bool enters(const Record& record, Phase phase) {

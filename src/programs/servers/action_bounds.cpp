@@ -119,6 +119,10 @@ void ActionBounds::work() {
 
 void ActionBounds::end(std::uint64_t number, Verdict is, std::string why) {
   const auto timed = timed_.extract(number);
+  if (is != Verdict::in_time &&
+      history_.filter_errors().has(timed.mapped().has_succeeded ? "effect" : timed.mapped().name,
+                                   timed.mapped().node))
+    is = Verdict::not_judged;
   history_.add(history::BoundAction{timed.mapped().asked, timed.mapped().node, timed.mapped().name, is,
                                     std::move(why), timed.mapped().overlaps});
 }

@@ -22,7 +22,7 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
       server_(programs_.server.value()),
       cluster_(cluster),
       history_(history),
-      requests_(cluster, inspector),
+      requests_(cluster, inspector, std::bind_front(&ServerClient::note_filtered, this)),
       bounds_(cluster, requests_, history, faults, is_right),
       operator_(scenario, cluster, requests_, history, bounds_),
       roles_(server_, cluster, requests_, history),
@@ -180,6 +180,8 @@ std::string ServerClient::why_not_formed() const {
 }
 
 std::string ServerClient::why_not_back(NodeId node) const {
+  for (const std::string_view key : {"ready", "identity"})
+    if (history_.filter_errors().has(key, node)) throw CannotRun(history_.filter_errors().open_error(key));
   return fmt::format("node {} was not ready after a restart: {}{}", node, startup_.why_not_ready(node),
                      cluster_.log(node).last_words());
 }
@@ -264,17 +266,31 @@ std::string ServerClient::why_blind() const {
   return why.empty() && statements_ ? statements_->why_nothing() : why;
 }
 
+/// While a node starts, its answers may still lack what a filter needs. That gives no warning.
+void ServerClient::note_filtered(std::string_view key, NodeId node, const std::string& error) {
+  if (error.empty() && !history_.filter_errors().has(key, node)) return;
+  const history::FilterError record = {history_.has_begun() ? cluster_.run_time() : 0, node, std::string(key),
+                                       error};
+  history_.add(record);
+  if (!error.empty() && history_.has_begun() && history_.is_up(node) && told_filters_.emplace(key).second)
+    history_.add(measure::Finding{.text = history::FilterErrors::text_of(record),
+                                  .flaw = checks::kFilterFails,
+                                  .node = node,
+                                  .request = record.request});
+}
+
 void ServerClient::note_mute(const std::vector<NodeId>& nodes, const Watcher& watcher) {
   for (const NodeId node : nodes)
-    history_.add(measure::Finding{
-        .text = fmt::format("node {} does not answer {} in the end: {}{}", node, quote(watcher.key()),
-                            watcher.failure(node).empty() ? "no answer came" : watcher.failure(node),
-                            cluster_.log(node).last_words()),
-        .flaw = checks::kReadUnanswered,
-        .node = node,
-        .at = cluster_.run_time(),
-        .figure = std::string(checks::kCrashes),
-        .scope = {{measure::Symptom::silence}}});
+    if (!history_.filter_errors().has(watcher.key(), node))
+      history_.add(measure::Finding{
+          .text = fmt::format("node {} does not answer {} in the end: {}{}", node, quote(watcher.key()),
+                              watcher.failure(node).empty() ? "no answer came" : watcher.failure(node),
+                              cluster_.log(node).last_words()),
+          .flaw = checks::kReadUnanswered,
+          .node = node,
+          .at = cluster_.run_time(),
+          .figure = std::string(checks::kCrashes),
+          .scope = {{measure::Symptom::silence}}});
 }
 
 void ServerClient::conclude(measure::Programs& found) const {

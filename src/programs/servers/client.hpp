@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <list>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -68,6 +69,7 @@ class ServerClient final : public workload::Client {
   bool has_load() const { return versions_ && versions_->has_load(); }
   void take(const history::NodeChange& change);
   void refuse_start(const history::NodeChange& crash) const;
+  void note_filtered(std::string_view key, NodeId node, const std::string& error);
   void note_mute(const std::vector<NodeId>& nodes, const Watcher& watcher);
   void add_hints();
   Slot lost_at_first() const;
@@ -78,6 +80,7 @@ class ServerClient final : public workload::Client {
   const scenario::Server& server_;
   Cluster& cluster_;
   history::History& history_;
+  std::set<std::string> told_filters_;  // Their errors have a warning.
   Requests requests_;
   ActionBounds bounds_;
   Operator operator_;

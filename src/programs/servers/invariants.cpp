@@ -131,7 +131,8 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
                        .failure = answer.failure,
                        .asked = asked - cluster_.began(),
                        .is_excepted = is_excepted(node),
-                       .follows_other_action = is_excepted(node) && acted_ > last_excepted_step(node)});
+                       .follows_other_action = is_excepted(node) && acted_ > last_excepted_step(node),
+                       .has_filter_error = history_.filter_errors().has(key_, node)});
   if (is_excepted(node)) follow_exception(node, answer.is == Is::yes);
 }
 

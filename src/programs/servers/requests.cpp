@@ -89,6 +89,8 @@ std::uint64_t Requests::work() {
       if (request->is_journaled) add_to_journal(*request);
       request->command.reset();
       request->socket.reset();
+      if (on_filtered_ && !request->ask->jq.empty())
+        on_filtered_(request->key, request->node, request->filter_error);
       using Is = Answer::Is;
       if (request->inquirer)
         request->inquirer({request->failure.empty() ? Is::yes
@@ -278,7 +280,13 @@ void Requests::hear(Request& request, std::string_view line) {
 void Requests::filter_line(Request& request, std::string_view line) {
   const scenario::Filtered results = scenario::filtered_line(request.ask->jq, line);
   if (!results.error.empty()) errors_of_lines_.emplace(request.ask, results.error);
-  for (const std::string& result : results.lines) hear_text(request, result);
+  hear_results(request, results);
+}
+
+void Requests::hear_results(Request& request, const scenario::Filtered& results) {
+  request.has_untruth |= request.ask->needs_only_truths && !results.lines.empty() &&
+                         (results.has_null || std::ranges::count(results.lines, "false") > 0);
+  for (const std::string& line : results.lines) hear_text(request, line);
 }
 
 void Requests::filter_answer(Request& request) {
@@ -292,11 +300,10 @@ void Requests::filter_answer(Request& request) {
     results = scenario::filtered(request.ask->jq, request.document);
     answer = std::move(request.document);
   }
-  if (!results.error.empty())
-    request.failure = results.is_json ? "the jq filter fails: " + printable(results.error.substr(0, 200))
-                                      : fmt::format("the answer is not JSON ({})", results.error);
-  else
-    for (const std::string& line : results.lines) hear_text(request, line);
+  if (results.error.empty()) return hear_results(request, results);
+  if (results.is_json) request.filter_error = printable(results.error.substr(0, 200));
+  request.failure = results.is_json ? "the jq filter fails: " + request.filter_error
+                                    : fmt::format("the answer is not JSON ({})", results.error);
 }
 
 /// An endless answer has one document in each line. Its other lines are passed over.
@@ -323,7 +330,8 @@ void Requests::end(Request& request, const std::string& failure) {
   request.failure = failure;
   if (failure.empty() && request.needs_whole_answer())
     request.ask->json ? hear_json(request, request.document) : filter_answer(request);
-  const bool misfits = request.failure.empty() && request.must_fit != nullptr && !request.fits;
+  const bool misfits =
+      request.failure.empty() && request.must_fit != nullptr && (!request.fits || request.has_untruth);
   request.says_no |= misfits && (request.ask->form != scenario::Ask::Form::send || !request.said.empty());
   if (misfits && request.ask->needs_truth)
     request.failure =

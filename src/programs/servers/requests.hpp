@@ -33,8 +33,13 @@ class Requests {
 
   static inline const Cluster::Details kNoDetails = {};
 
-  /// Both must outlive this object.
-  Requests(Cluster& cluster, Inspector& inspector) : cluster_(cluster), inspector_(inspector) {}
+  /// It is called at the end of each request with a jq filter, before `Done`. `error` is empty unless the
+  /// filter has raised one.
+  using Filtered = std::function<void(std::string_view key, NodeId node, const std::string& error)>;
+
+  /// The first two must outlive this object.
+  Requests(Cluster& cluster, Inspector& inspector, Filtered filtered = {})
+      : cluster_(cluster), inspector_(inspector), on_filtered_(std::move(filtered)) {}
 
   /// `failure` is empty if the request succeeded. Else it says why not, for the words "… failed: ". `Done` is
   /// called once, in `work`, unless the request is cancelled. It may make new requests.
@@ -123,6 +128,8 @@ class Requests {
     bool is_operation = false;
     bool says_no = false;
     bool fits = false;
+    bool has_untruth = false;  // The filter has given false or null, though it may not.
+    std::string filter_error = {};
     bool has_last_line = false;
     bool is_over = false;
     std::string failure = {};
@@ -144,6 +151,7 @@ class Requests {
   static void hear_json(Request& request, std::string_view text);
   void filter_line(Request& request, std::string_view line);
   void filter_answer(Request& request);
+  static void hear_results(Request& request, const scenario::Filtered& results);
   static void hear_text(Request& request, std::string_view line);
   void end(Request& request, const std::string& failure);
   void give_up(Request& request);
@@ -151,6 +159,7 @@ class Requests {
 
   Cluster& cluster_;
   Inspector& inspector_;
+  Filtered on_filtered_;
   std::list<Request> requests_;
   std::map<std::string, scenario::Pattern> patterns_;
   std::set<NodeId> timed_out_;

@@ -107,7 +107,7 @@ bool TestResult::is_grave() const {
 }
 
 bool TestResult::lacks_verdict() const {
-  return found().cut_short || found().unjudged_steps > 0 ||
+  return found().cut_short || found().unjudged_steps > 0 || !found().filter_error.empty() ||
          std::ranges::any_of(checks::figures(), [this](const checks::Figure* figure) {
            return figure->state == checks::Figure::State::asked && found().unjudged.contains(figure->name);
          });

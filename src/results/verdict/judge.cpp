@@ -103,6 +103,8 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
     judgement.reasons.push_back("nothing was judged: " + why_no_version(outcome));
   else if (outcome.programs && outcome.programs->cut_short)
     judgement.reasons.push_back("not all was judged: " + why_no_version(outcome));
+  if (outcome.programs && !outcome.programs->filter_error.empty())
+    judgement.reasons.push_back("not all was judged: " + outcome.programs->filter_error);
   if (outcome.programs && outcome.programs->unjudged_steps > 0)
     judgement.reasons.push_back(
         fmt::format("not all was judged: the cluster could not go on, and {} came after that",

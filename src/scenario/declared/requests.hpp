@@ -38,7 +38,9 @@ inline ValueType<std::string> jq_filter() {
   type.read = [text = type.read](const Node& node) -> Reading<std::string> {
     Reading<std::string> filter = text(node);
     const std::string mistake = filter.value ? mistake_in_filter(*filter.value) : "";
-    return mistake.empty() ? filter : Reading<std::string>{{}, "is no filter of jq: " + mistake};
+    return mistake.empty() ? filter
+                           : Reading<std::string>{
+                                 {}, "is no filter of jq " + std::string(release_of_jq()) + ": " + mistake};
   };
   return type;
 }

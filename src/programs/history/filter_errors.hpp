@@ -1,0 +1,31 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "programs/history/record.hpp"
+
+namespace hearsay::history {
+
+/// The errors of jq filters for whole answers.
+class FilterErrors {
+ public:
+  void observe(const Record& record);
+
+  /// Whether the filter has failed for the last answer of the node's present life.
+  bool has(std::string_view request, NodeId node) const {
+    return open_.contains({std::string(request), node});
+  }
+
+  /// Describes such an error on any node. The text is empty if there is none.
+  std::string open_error(std::string_view request) const;
+
+  static std::string text_of(const FilterError& error);
+
+ private:
+  std::map<std::pair<std::string, NodeId>, FilterError> open_;
+};
+
+}  // namespace hearsay::history
