@@ -75,6 +75,15 @@ TEST_F(Liveness, BestEffortMayLoseWritesWithoutFaults) {
             0);
 }
 
+TEST_F(Liveness, TryCountsItsRunsByPurpose) {
+  const Ended tried = command("try", server("once fumbles", std::string(kFromLog) + kBestEffort),
+                              {"--only", "calm", "--json", "-"});
+  const nlohmann::json purposes = nlohmann::json::parse(tried.out)["purposes"];
+  EXPECT_EQ(purposes["calm_test"]["runs"], 1);
+  EXPECT_GT(purposes["calm_test"]["work"], 0);
+  EXPECT_FALSE(purposes.contains("generated"));
+}
+
 TEST_F(Liveness, AServerMaySendItsNewsOnlyWhenWritesStop) {
   EXPECT_THAT(run(server("gathers", kFromLog + expect("undelivered == 0"))).out,
               HasSubstr("✓ undelivered == 0"));

@@ -18,7 +18,15 @@ class ScriptedRunner final : public runner::Runner {
  public:
   using Script = std::function<measure::Outcome(const scenario::Scenario& scenario)>;
 
-  explicit ScriptedRunner(Script script) : script_(std::move(script)) {}
+  /// This script may recall the lessons of a search.
+  using LearningScript =
+      std::function<measure::Outcome(const scenario::Scenario& scenario, measure::Memory& memory)>;
+
+  explicit ScriptedRunner(LearningScript script) : script_(std::move(script)) {}
+  explicit ScriptedRunner(Script script)
+      : script_([own = std::move(script)](const scenario::Scenario& scenario, measure::Memory&) {
+          return own(scenario);
+        }) {}
 
   runner::Runs run(const runner::Job& job, runner::Watch& watch) override {
     if (interrupted()) return {};
@@ -44,15 +52,15 @@ class ScriptedRunner final : public runner::Runner {
 
  private:
   runner::Run one_run() {
-    return [this](const scenario::Scenario& scenario, engine::Observer&) {
+    return [this](const scenario::Scenario& scenario, engine::Observer& observer) {
       started.push_back(scenario);
-      measure::Outcome outcome = script_(scenario);
+      measure::Outcome outcome = script_(scenario, observer);
       outcome.facts = verdict::facts_of(scenario, outcome);
       return outcome;
     };
   }
 
-  Script script_;
+  LearningScript script_;
 };
 
 /// Adds a finding, and counts it.
