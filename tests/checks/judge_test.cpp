@@ -155,6 +155,24 @@ TEST(Causes, AFaultIsBlamedOnlyIfTheRunWithoutItHasNoSuchFinding) {
   }
 }
 
+TEST(Judge, AWarningKeepsItsCauseUnlessTheControlRunLosesTheSameVersion) {
+  scenario::Scenario scenario = five_servers({"missing == 0"});
+  scenario.expectations.front().severity = scenario::Severity::warn;
+  const auto loss = [](Version version, std::set<Fate> blamed) {
+    measure::Finding finding = {.version = version, .node = 0, .figure = std::string(kMissing)};
+    finding.blamed = std::move(blamed);
+    return finding;
+  };
+  measure::Programs found;
+  found.findings = {loss(1, {1}), loss(2, {1})};
+  const ControlResult control = {.has_run = true, .findings = {loss(2, {}), loss(3, {})}};
+  measure::Memory memory;
+  verify_causes(
+      scenario, memory, [&](const std::set<Fate>&) -> const ControlResult& { return control; }, found);
+  EXPECT_THAT(found.findings[0].blamed, ElementsAre(1));
+  EXPECT_TRUE(found.findings[1].blamed.empty());
+}
+
 TEST(Judge, ABoundCountsNodesButARunKeepsEachLine) {
   const scenario::Scenario scenario = five_servers({"forbidden <= 1"});
   const measure::Programs found = Troubles{.loggers = {1}}.run(scenario, {1});

@@ -14,9 +14,37 @@ namespace {
 
 using measure::Finding;
 
+/// Gives a finding the words and the cause of its counterpart in a run with fewer faults.
+void take_cause_of(const Finding& counterpart, bool has_no_faults, Finding& finding) {
+  finding.text = fmt::format("{}. A run of this seed {} showed this; the run with all faults shows it, too",
+                             counterpart.text, has_no_faults ? "without faults" : "with fewer faults");
+  finding.has_new_kind = finding.flaw.kind != counterpart.flaw.kind;
+  finding.flaw = counterpart.flaw;
+  finding.blamed = counterpart.blamed;
+}
+
+/// Verifies the warnings that blame the same faults as `first`. A best-effort program loses some version in
+/// any run. So the faults are innocent only of what the control run shows for the same node and version.
+/// Returns whether all warnings stay as they were.
+bool verify_warnings(const Finding& first, const std::set<Fate>& all, const RunWithoutFaults& run_without,
+                     std::vector<Finding>& findings) {
+  const ControlResult& control = run_without(first.blamed);
+  bool stay = true;
+  for (Finding& finding : findings) {
+    if (finding.figure != first.figure || finding.blamed != first.blamed) continue;
+    const auto twin = std::ranges::find_if(control.findings, [&](const Finding& each) {
+      return is_same_symptom(each, finding) && each.node == finding.node && each.version == finding.version;
+    });
+    if (twin == control.findings.end()) continue;
+    take_cause_of(*twin, first.blamed == all, finding);
+    stay = false;
+  }
+  return stay;
+}
+
 /// Verifies one failure. The findings of the run with fewer faults may name other faults. Those are tested
-/// next, all in one run, if the run `tests_blame`. Returns whether the finding stays as it was.
-bool verify_cause(const Finding& failure, const std::set<Fate>& all, bool tests_blame,
+/// next, all in one run, if the run `tests_blame`.
+void verify_cause(const Finding& failure, const std::set<Fate>& all, bool tests_blame,
                   const RunWithoutFaults& run_without, std::vector<Finding>& findings) {
   const Finding* without = failure.needs_a_fault == true ? run_without(all).counterpart_of(failure) : nullptr;
   if (without != nullptr && without->mark != failure.mark) without = nullptr;
@@ -24,7 +52,7 @@ bool verify_cause(const Finding& failure, const std::set<Fate>& all, bool tests_
   if (!tests_blame && without == nullptr) {
     for (Finding& finding : findings)
       finding.has_untested_blame |= is_same_symptom(finding, failure) && !finding.blamed.empty();
-    return true;
+    return;
   }
   for (std::set<Fate> named = failure.blamed; !std::ranges::includes(innocent, named);) {
     named.insert(innocent.begin(), innocent.end());
@@ -37,18 +65,13 @@ bool verify_cause(const Finding& failure, const std::set<Fate>& all, bool tests_
       if (!alike->blamed.empty() && is_same_symptom(failure, other))
         named.insert(other.blamed.begin(), other.blamed.end());
   }
-  if (without == nullptr) return true;
+  if (without == nullptr) return;
   for (Finding& finding : findings) {
     if (!is_same_symptom(finding, failure)) continue;
     if (finding.mark == without->mark && innocent == all) finding.needs_a_fault = without->needs_a_fault;
     if (std::ranges::none_of(finding.blamed, [&](Fate fault) { return innocent.contains(fault); })) continue;
-    finding.text = fmt::format("{}. A run of this seed {} showed this; the run with all faults shows it, too",
-                               without->text, innocent == all ? "without faults" : "with fewer faults");
-    finding.has_new_kind = finding.flaw.kind != without->flaw.kind;
-    finding.flaw = without->flaw;
-    finding.blamed = without->blamed;
+    take_cause_of(*without, innocent == all, finding);
   }
-  return false;
 }
 
 }  // namespace
@@ -58,7 +81,8 @@ void verify_causes(const scenario::Scenario& scenario, measure::Memory& memory,
   std::set<Fate> all;
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) all.insert(static_cast<Fate>(i + 1));
   const scenario::Haste& haste = scenario.programs.haste;
-  // The test may give a failure another kind. Only the signature of a loss does not have the kind.
+  // The test may give a failure another kind. Only the signature of a loss does not have
+  // the kind.
   const auto tests_blame = [&](const Ruling& ruling) {
     return !haste.defers_blame || !ruling.figure->is_loss;
   };
@@ -69,9 +93,9 @@ void verify_causes(const scenario::Scenario& scenario, measure::Memory& memory,
     if (ruling.standing <= Standing::known) {
       if (!(haste.ends_at_failure && lesson_on(finding, memory)) && verified.insert(lesson.signature).second)
         verify_cause(finding, all, tests_blame(ruling), run_without, found.findings);
-    } else if (ruling.standing == Standing::warns && !finding.excused &&
+    } else if (ruling.standing == Standing::warns && !finding.excused && !finding.blamed.empty() &&
                verified.insert(lesson.signature).second && !(haste.reuses_answers && memory.recall(lesson)) &&
-               verify_cause(finding, all, true, run_without, found.findings)) {
+               verify_warnings(finding, all, run_without, found.findings)) {
       found.upheld.insert(lesson.signature);
     }
   }
