@@ -90,6 +90,19 @@ TEST_F(Identities, TheErrorOfAFilterIsNeitherACrashNorAPass) {
   EXPECT_EQ(cut.exit_code, 2) << cut.out;
 }
 
+TEST_F(Identities, TheErrorOfAFilterLeavesTimesAndBoundsUnknown) {
+  const std::string death = fault("death", "kill", "nodes = [1, 2]\nat = '2s'\nrestart_after = '20s'");
+  EXPECT_EQ(
+      command("run", described("nulls") + death + expect("detection <= 10s"), {"--repeat", "1"}).exit_code,
+      2);
+  const std::string bounded =
+      "invariants.key = { http = 'GET /id', jq = '.key | startswith(\"k2\") or error', within = '1s' }\n";
+  EXPECT_EQ(command("run", described("renews") + bounded + fault("nap", "pause", "nodes = 1\nfor = '100ms'"),
+                    {"--repeat", "1"})
+                .exit_code,
+            2);
+}
+
 TEST_F(Identities, OneFalseResultBreaksAnInvariant) {
   const auto with = [&](const std::string& filter) {
     return command("run", described("") + "invariants.all = { http = 'GET /id', jq = '" + filter + "' }\n",

@@ -99,7 +99,8 @@ Kind actions() {
                 .title = "An action on node {node} is late"}},
           .applies = has_bounds<false>,
           .make = make<Actions<false>>,
-          .subject = "the times of actions"};
+          .subject = "the times of actions",
+          .request = "effect"};
 }
 
 Kind warning_actions() {

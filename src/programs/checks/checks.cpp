@@ -166,6 +166,16 @@ void Checks::judge_nothing(const Kind& kind, const std::string& why) {
     if (figure.counts_findings() || !has_concluded_) found_.cannot_judge(figure.name, why);
 }
 
+/// While a jq filter failed, no answer could show a change. So the times of a check may be far too long.
+void Checks::drop_blind_times(const Kind& kind) {
+  const std::string error = history_.filter_errors().first_error(kind.request);
+  for (const Figure& figure : kind.figures)
+    if (!error.empty() && figure.unit == Figure::Unit::time) {
+      found_.figures.front().erase(std::string(figure.name));
+      found_.cannot_judge(figure.name, error);
+    }
+}
+
 void Checks::finish(const std::string& why_broken_off) {
   add_kept(found_.findings);
   for (const Entry& entry : all_) {
@@ -174,6 +184,7 @@ void Checks::finish(const std::string& why_broken_off) {
       judge_nothing(*entry.kind, why_broken_off.empty() ? "this run was not held against one without faults"
                                                         : why_broken_off);
     if (!is_blinded(*entry.kind, found_)) entry.check->finish(found_);
+    drop_blind_times(*entry.kind);
   }
 }
 

@@ -92,6 +92,7 @@ class Checks {
 
   void add_kept(std::vector<measure::Finding>& findings) const;
   bool is_blinded(const Kind& kind, measure::Programs& found) const;
+  void drop_blind_times(const Kind& kind);
   void judge_nothing(const Kind& kind, const std::string& why);
 
   const scenario::Scenario& scenario_;

@@ -46,6 +46,7 @@ class TimedInvariants final : public Check {
 
   void finish(measure::Programs& found) const override {
     bounds_.report(kFigure, found);
+    if (!kWarns && !unknown_.empty()) found.filter_error = unknown_.begin()->second;
     if (!why_unsure_.empty()) found.cannot_judge(kFigure, why_unsure_);
     for (const auto& [asked, finding] : silences_) found.cannot_judge(kFigure, why_silent(asked));
   }

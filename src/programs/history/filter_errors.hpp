@@ -22,10 +22,14 @@ class FilterErrors {
   /// Describes such an error on any node. The text is empty if there is none.
   std::string open_error(std::string_view request) const;
 
+  /// The same for the first error after time 0, even if later answers had none.
+  std::string first_error(std::string_view request) const;
+
   static std::string text_of(const FilterError& error);
 
  private:
   std::map<std::pair<std::string, NodeId>, FilterError> open_;
+  std::map<std::string, FilterError, std::less<>> first_;
 };
 
 }  // namespace hearsay::history
