@@ -125,16 +125,20 @@ void AfterTheRead::await_writers() {
              [&] { return writes.takers() >= std::min(writers, writes.nodes()) ? 0 : kNever; });
 }
 
-/// A node may send its news only once writes have stopped, so the second half of a wait has no writes. Each
-/// wait has a budget of its own.
+/// A node may send its news only once writes have stopped, or work off a queue. So a wait ends with half its
+/// length without writes and arrivals. Each wait has a budget of its own.
 void AfterTheRead::await_arrivals(Duration wait, std::uint32_t least_writes, bool needs_all) {
   if (!goes_on()) return;
   history::History& history = world_.history();
   extra_budget_ += (history.arrivals().wait() ? 8 : 2) * scenario_.clients.budget.value_or(0);
+  // In a map, a retry would overwrite the value that has broken the promise.
+  const bool retries =
+      !scenario::is_map(scenario_) || scenario_.faults.empty() || !checks::promises_delivery(scenario_);
   history.add(history::ArrivalWait{now(), checks::nodes_to_await({scenario_, history, world_.found()}), wait,
-                                   least_writes, needs_all});
+                                   least_writes, needs_all, retries});
   Tick until = now() + wait;
   step_until(kNever, [&] {
+    until = std::max(until, history.arrivals().last_arrival() + wait / 2);
     if (!world_.last_writes().needs_more()) return history.arrivals().misses().empty() ? 0 : until;
     until = std::max(until, now() + wait / 2);
     return kNever;

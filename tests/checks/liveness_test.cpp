@@ -98,6 +98,19 @@ TEST(NewWrites, ANodeThatHasBecomeMuteOrDeafFails) {
   }
 }
 
+TEST(NewWrites, AMissCountsAtOnceIfClientsDoNotRetry) {
+  Written run(with_a_cut("map"));
+  run.conclude();
+  run.add(
+      history::ArrivalWait{.at = 0, .nodes = {0, 1}, .length = kMinute, .least_writes = 2, .retries = false});
+  for (const Version version : {1, 2}) take_new_write(run, 0, version);
+  run.add(history::Arrival{1, 1, kSecond});
+  EXPECT_EQ(run.history().arrivals().wanted(0), 2U);
+  EXPECT_EQ(run.history().arrivals().last_arrival(), kSecond);
+  run.add(history::CalmWrites{});
+  EXPECT_EQ(run.finish().count_of(kUndelivered), 1U);
+}
+
 TEST(NewWrites, NodesMaySwapTheirRoles) {
   EXPECT_EQ(result_of_new_writes(
                 with_a_cut(), [](NodeId writer, NodeId reader, int) { return writer != 0 || reader != 2; },

@@ -44,7 +44,7 @@ class NewWrites final : public Check {
       found.add(kUndelivered, finding_of(writer, its_readers));
     if (readers.empty() && shortfall.lower && calm_ && arrivals_.wait()->needs_all)
       found.add(kWarning, warning_of(*shortfall.lower));
-    if (!readers.empty()) warn_beside_known_loss(found);
+    if (!readers.empty() && scenario_.programs.haste.is_in_search) warn_beside_known_loss(found);
     for (const NodeId node : shortfall.cut_off)
       found.cannot_judge(
           kUndelivered,
@@ -64,7 +64,7 @@ class NewWrites final : public Check {
       found.cannot_judge(kUndelivered, "no node showed a new write of another one");
   }
 
-  /// An entry of [[known]] for a lost version accepts our findings, but must not hide them.
+  /// In a search, an entry of [[known]] for a lost version accepts our findings, but must not hide them.
   void warn_beside_known_loss(measure::Programs& found) const {
     const Rulings rulings = judge(scenario_, found.findings, history_.excuses().all());
     const auto hidden = std::ranges::find_if(rulings.all, [](const Ruling& each) {
@@ -174,8 +174,10 @@ std::set<NodeId> nodes_to_await(const Context& context) {
     if (scope.symptoms.front() == measure::Symptom::belief || finding.flaw.kind == kReadUnanswered.kind)
       nodes.erase(scope.sides.empty() ? finding.node : scope.sides.front().front());
   }
+  // Most programs survive a damaged datagram. If writes then do not arrive, a control run tests that excuse.
   for (const history::Excuse& excuse : history.excuses().all())
-    if (excuse.until == kNever && excuse.explains(symptoms_of_a_miss(context.scenario).back())) {
+    if (excuse.until == kNever && excuse.cause != history::Excuse::Cause::damage &&
+        excuse.explains(symptoms_of_a_miss(context.scenario).back())) {
       if (!excuse.node) return {};
       nodes.erase(*excuse.node);
     }

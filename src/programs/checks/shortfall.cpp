@@ -51,7 +51,7 @@ Shortfall shortfall_of(const scenario::Scenario& scenario, const history::Arriva
       const bool is_of_reader = list == &Shares::received;
       if (now.value == 0)
         (!is_lower ? found.cut_off : is_of_reader ? deaf : mute).insert(now.node);
-      else if (is_lower && !found.lower && list != &Shares::heard)
+      else if (is_lower && (!found.lower || now.value < found.lower->now.value) && list != &Shares::heard)
         found.lower = {now, usual.value, is_of_reader};
     }
   const bool needs_all =

@@ -20,7 +20,7 @@ struct Shortfall {
   };
 
   history::Misses wrong = {};  ///< These break the promise, or have a node that has become mute or deaf.
-  std::optional<LowerShare> lower = {};  ///< The first share that is clearly lower, but not 0.
+  std::optional<LowerShare> lower = {};  ///< The lowest share that is clearly lower, but not 0.
   std::set<NodeId> cut_off =
       {};  ///< These are mute or deaf, but a node does not do clearly better without faults.
 };

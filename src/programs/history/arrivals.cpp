@@ -38,6 +38,7 @@ void Arrivals::take(const Operation& write) {
 void Arrivals::take(const Arrival& arrival) {
   Write& write = writes_.at(arrival.version);
   if (write.writer == arrival.node || write.readers.contains(arrival.node)) return;
+  last_arrival_ = arrival.at;
   const Writer& writer = writers_[write.writer];
   if (misses_.contains({write.writer, arrival.node}) && shown(write.writer, arrival.node) == 0 &&
       arrival.at - writer.first_taken > longest_delay_.length())
@@ -82,7 +83,7 @@ bool Arrivals::misses_at(NodeId reader) const {
 
 std::uint32_t Arrivals::wanted(NodeId writer) const {
   if (!wait_ || !wait_->nodes.contains(writer)) return 1;
-  return misses_from(writer) ? waits_ * kSample : wait_->least_writes;
+  return wait_->retries && misses_from(writer) ? waits_ * kSample : wait_->least_writes;
 }
 
 Shares Arrivals::shares() const {

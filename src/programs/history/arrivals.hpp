@@ -47,8 +47,14 @@ class Arrivals {
   /// Returns how many writes a node should have taken by the end of this wait.
   std::uint32_t wanted(NodeId writer) const;
 
-  bool has_share(NodeId writer) const { return taken(writer) >= (misses_from(writer) ? kSample : 1); }
+  /// Whether a node has taken enough writes to be judged.
+  bool has_share(NodeId writer) const {
+    return taken(writer) >= (misses_from(writer) ? std::min(kSample, wanted(writer)) : 1);
+  }
   Shares shares() const;
+
+  /// When a node has last shown a write for the first time.
+  Tick last_arrival() const { return last_arrival_; }
 
   /// Whether a client may have missed a write, because its subscription was broken off.
   bool has_blind_spot() const { return has_blind_spot_; }
@@ -95,6 +101,7 @@ class Arrivals {
   Misses misses_;
   Delay longest_delay_;
   std::uint32_t waits_ = 0;
+  Tick last_arrival_ = 0;
   bool has_blind_spot_ = false;
 };
 

@@ -189,6 +189,7 @@ struct ArrivalWait {
   Duration length;                 ///< They do not give up sooner.
   std::uint32_t least_writes = 1;  ///< Each node gets so many, even if all of them arrive.
   bool needs_all = true;           ///< If false, a node need only show one write of each other node.
+  bool retries = true;             ///< Whether a node gets more writes if some do not arrive.
 };
 
 /// The part of some last writes that has arrived.
