@@ -95,17 +95,36 @@ bool has_no_end(const scenario::Fault& fault) {
   return is_lasting(fault) && (fault.window.length == kNever || fault.window.every != 0);
 }
 
-bool is_steady(const scenario::Fault& fault, const scenario::Scenario& scenario) {
-  const auto ends_it = [&](const scenario::Fault& other) {
-    return other.effect == Effect::settles && other.window.at >= fault.window.at;
-  };
-  if (!is_lasting(fault) || fault.window.length != kNever || std::ranges::any_of(scenario.faults, ends_it))
-    return false;
+namespace {
+
+bool is_endless_and_mild(const scenario::Fault& fault) {
+  if (!is_lasting(fault) || fault.window.length != kNever) return false;
   const double probability = fault.has("probability")                   ? fault.get<double>("probability")
                              : fault.ramp && fault.ramps("probability") ? fault.ramp->to
                                                                         : 0;
-  const bool destroys_all = probability >= 1 && (fault.may_drop() || fault.effect == Effect::damages);
+  const bool destroys_all =
+      probability >= 1 && !fault.limit && (fault.may_drop() || fault.effect == Effect::damages);
   return !destroys_all && !kind_of(fault).blocks;
+}
+
+}  // namespace
+
+bool is_steady(const scenario::Fault& fault, const scenario::Scenario& scenario) {
+  Tick round_began = -1;
+  Tick round_ends = kNever;
+  for (const scenario::Fault& other : scenario.faults) {
+    if (other.effect != Effect::settles) continue;
+    if (other.window.at < fault.window.at)
+      round_began = std::max(round_began, other.window.at);
+    else
+      round_ends = std::min(round_ends, other.window.at);
+  }
+  const auto starts_the_clock = [&](const scenario::Fault& other) {
+    return other.effect != Effect::settles && other.window.at > round_began &&
+           other.window.at <= round_ends && !is_endless_and_mild(other);
+  };
+  return is_endless_and_mild(fault) &&
+         (round_ends == kNever || std::ranges::any_of(scenario.faults, starts_the_clock));
 }
 
 }  // namespace hearsay::faults

@@ -20,7 +20,8 @@ std::optional<Outage> outage(const scenario::Scenario& scenario);
 bool has_no_end(const scenario::Fault& fault);
 
 /// Whether a fault is part of the network: it is open until the recovery period, and leaves the cluster able
-/// to work. Bounds on recovery do not wait for its end.
+/// to work. Bounds on recovery do not wait for its end, unless a `settle` ends it and its round has no other
+/// fault.
 bool is_steady(const scenario::Fault& fault, const scenario::Scenario& scenario);
 
 }  // namespace hearsay::faults

@@ -243,6 +243,8 @@ TEST_F(Liveness, ASteadyFaultDoesNotStopTheClockOfABound) {
       "env.REPAIR = '8'\n" + serving("within = '3s'") + kMembers + fault("lag", "delay", "delay = '10ms'");
   EXPECT_GT(figures_of(server("", keys + cut()))["late_invariants"], 0);
   EXPECT_EQ(figures_of(server("", keys))["late_invariants"], nullptr);
+  EXPECT_GT(figures_of(server("", keys + cut() + fault("rest", "settle", "at = '30s'")))["late_invariants"],
+            0);
 }
 
 // The second look at the invariant is the last one of the run, and the first bad one.
