@@ -43,14 +43,14 @@ class Changes final : public Check {
     if (!history.excuses().has(Cause::damage))
       found.inapplicable.emplace(kDamaged, "no damaged datagram arrived");
     if (!history.excuses().has(Cause::outsider) && !history.excuses().has(Cause::failed_join))
-      found.inapplicable.emplace(kOutsiders, "no node moved, was emptied, was removed, or gave up a join");
+      found.inapplicable.emplace(kOutsiders, "no node had a reason to stay outside");
     if (!has_lost_power_) found.inapplicable.emplace(kUnsynced, "no node came back from a loss of power");
     bool has_newcomer = false;
     for (NodeId node = 0; node < history.nodes(); ++node)
       has_newcomer |= history.lives().of(node).entered != kNever;
     const std::optional<scenario::Server>& server = context_.scenario.programs.server;
     if (!has_newcomer)
-      found.inapplicable.emplace(kBehind, "no node was new or emptied");
+      found.inapplicable.emplace(kBehind, "no node entered the cluster as a new member");
     else if (history.holdings().acknowledged() == 0 && !(server && server->agree))
       found.inapplicable.emplace(kBehind, "the cluster had no data");
   }
@@ -71,7 +71,7 @@ bool changes_cluster(const scenario::Scenario& scenario) {
 }  // namespace
 
 Kind changes() {
-  static constexpr std::string_view kNoChange = "no fault changes the cluster";
+  static constexpr std::string_view kNoChange = "it does not apply to the faults of this scenario";
   const auto mends = [](Figure figure) {
     figure.may_mend = true;
     figure.none = kNoChange;

@@ -160,9 +160,9 @@ class Always final : public Check {
     if (!must_always_hold<kWarns>(ask)) return;
     excepted_.erase({name, inquiry->node});
     if (inquiry->is_excepted && inquiry->holds == false) {
-      if (inquiry->follows_other_action && silent_[{name, inquiry->node}].empty())
+      if (inquiry->follows_other_step && silent_[{name, inquiry->node}].empty())
         note_doubt(context_.found, name,
-                   fmt::format("node {} broke it at {}, after an action that \"except\" does not name. An "
+                   fmt::format("node {} broke it at {}, after a step that \"except\" does not name. An "
                                "earlier step had suspended it",
                                inquiry->node, shown_time(inquiry->at)));
       if (kWarns && ask.within == 0)

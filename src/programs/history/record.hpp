@@ -138,9 +138,10 @@ struct Inquiry {
   std::string_view answer = {};
   std::string_view failure = {};  ///< of the request
   Tick asked = at;
-  bool is_excepted = false;           ///< The cluster is not yet right after a step that "except" names.
-  bool follows_other_action = false;  ///< Since that step, a node was told an action that it does not name.
-  bool has_filter_error = false;      ///< The node has answered, but the jq filter has failed.
+  bool is_excepted = false;         ///< The cluster is not yet right after a step that "except" names.
+  bool follows_other_step = false;  ///< Since that step, there was one that it does not name: an action, or
+                                    ///< any fault beside a dead node.
+  bool has_filter_error = false;    ///< The node has answered, but the jq filter has failed.
 };
 
 /// A fault that waited for a line of a log, or for roles, opens at this time.

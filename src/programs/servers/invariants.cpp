@@ -122,6 +122,10 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
   using Is = Requests::Answer::Is;
   if (!can_answer(node) || paused_[node] > asked) return;
   const std::string_view text = trimmed(answer.text);
+  const Tick other_step =
+      !history_.is_any_down()
+          ? acted_
+          : history_.disturbances().last_change([&](Fate step) { return !excepted_[node].contains(step); });
   history_.add(
       history::Inquiry{.at = cluster_.run_time(),
                        .node = node,
@@ -131,7 +135,7 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
                        .failure = answer.failure,
                        .asked = asked - cluster_.began(),
                        .is_excepted = is_excepted(node),
-                       .follows_other_action = is_excepted(node) && acted_ > last_excepted_step(node),
+                       .follows_other_step = is_excepted(node) && other_step > last_excepted_step(node),
                        .has_filter_error = history_.filter_errors().has(key_, node)});
   if (is_excepted(node)) follow_exception(node, answer.is == Is::yes);
 }
