@@ -91,6 +91,7 @@ scenario::Scenario prepare(scenario::Scenario scenario, const RunRequest& reques
                          (before.has_short_hangs && (repeats || row.relation == Relation::variation)),
       .confirms_hang_of = request.hung_node,
       .defers_blame = value(row.defers_blame, before.defers_blame),
+      .only_counts_losses = request.purpose == Purpose::fixed_test,
       .reuses_answers = value(row.reuses_answers, before.reuses_answers),
       .ends_once_settled = repeats ? before.ends_once_settled : request.ending != RunEnding::full,
       .waits_for_news = repeats ? before.waits_for_news : request.ending == RunEnding::brief_unless_news,

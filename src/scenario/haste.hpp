@@ -58,6 +58,9 @@ struct Haste {
   /// rest.
   bool defers_blame = false;
 
+  /// The result only counts the versions that a program may lose. It names no cause, so none is tested.
+  bool only_counts_losses = false;
+
   /// The answer of an earlier run's control run stands in for its own.
   bool reuses_answers = false;
 

@@ -94,6 +94,7 @@ void verify_causes(const scenario::Scenario& scenario, measure::Memory& memory,
       if (!(haste.ends_at_failure && lesson_on(finding, memory)) && verified.insert(lesson.signature).second)
         verify_cause(finding, all, tests_blame(ruling), run_without, found.findings);
     } else if (ruling.standing == Standing::warns && !finding.excused && !finding.blamed.empty() &&
+               !(haste.only_counts_losses && ruling.figure->is_loss) &&
                verified.insert(lesson.signature).second && !(haste.reuses_answers && memory.recall(lesson)) &&
                verify_warnings(finding, all, run_without, found.findings)) {
       found.upheld.insert(lesson.signature);

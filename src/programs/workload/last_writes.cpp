@@ -95,7 +95,12 @@ void LastWrites::observe(const history::Record& record) {
                                ? kClientWaits
                                : std::max(kSecond, wait->length / 2 / history::Arrivals::kSample);
   own.open = 0;
-  own.due = write->completed + std::min<Duration>(++own.tries * kSecond, longest);
+  // The first few writes follow each other quickly, since most runs need no more. A map may order its values
+  // by whole seconds.
+  constexpr std::uint32_t kQuickWrites = 4;
+  const bool is_quick =
+      ++own.tries < kQuickWrites && write->result == Operation::Result::ok && write->key == 0;
+  own.due = write->completed + (is_quick ? kSecond / 10 : std::min<Duration>(own.tries * kSecond, longest));
 }
 
 std::uint32_t LastWrites::tries() const {
