@@ -78,6 +78,10 @@ TEST(NewWrites, AllMustArriveIfDeliveryIsPromised) {
   EXPECT_EQ(result_of_new_writes(with_a_cut(), loses_one), "never-delivers");
   EXPECT_EQ(result_of_new_writes(with_a_cut(), loses_one, loses_one), "held");
   EXPECT_EQ(result_of_new_writes(best_effort(), loses_one), "held");
+  scenario::Scenario idle = with_a_cut();
+  idle.publish.versions = 0;
+  idle.clients.last_writes = true;
+  EXPECT_EQ(result_of_new_writes(idle, loses_one), "held");
 }
 
 TEST(NewWrites, ALowerShareWarns) {

@@ -25,7 +25,8 @@ bool promises_delivery(const scenario::Scenario& scenario) {
   const auto fails = [&scenario](std::string_view figure) {
     return standing_of(1, *figure_named(figure), scenario) == Standing::fails;
   };
-  return fails(kMissing) && fails(kDiverged) && !scenario.programs.expires &&
+  // A scenario without versions has no expectation on them, so it promises nothing.
+  return scenario.publish.versions > 0 && fails(kMissing) && fails(kDiverged) && !scenario.programs.expires &&
          std::ranges::none_of(scenario.search.known,
                               [](const auto& entry) { return entry.first.starts_with(kLostVersion); });
 }
