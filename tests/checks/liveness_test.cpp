@@ -65,9 +65,9 @@ std::string result_of_new_writes(const scenario::Scenario& scenario, Delivers de
   repeat_workload(run, delivers, writes);
   run.add(history::CalmWrites{usual.shares(), !usual.misses().empty()});
   const measure::Programs found = run.finish();
-  return !found.findings.empty()        ? found.findings.front().flaw.kind
-         : found.tally_of(kUndelivered) ? "held"
-                                        : "not judged";
+  for (const measure::Finding& each : found.findings)
+    if (each.flaw.kind == kNeverDelivers.kind || each.flaw.kind == kFewerArrive.kind) return each.flaw.kind;
+  return found.tally_of(kUndelivered) ? "held" : "not judged";
 }
 
 TEST(NewWrites, AllMustArriveIfDeliveryIsPromised) {

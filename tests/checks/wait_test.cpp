@@ -144,6 +144,7 @@ TEST(ASearch, TestsAnExcuseOnceForEachSignature) {
   std::set<std::string> upheld;
   for (const int second_runs : {1, 0}) {
     scenario::Scenario scenario = written_server();
+    scenario.programs.haste.reuses_answers = true;
     scenario.faults.emplace_back().name = "damage";
     Written run(scenario);
     run.memory = std::make_shared<Remembering>([&](const Lesson& lesson) {

@@ -25,12 +25,11 @@ void Arrivals::observe(const Record& record) {
 
 void Arrivals::take(const Operation& write) {
   Writer& writer = writers_[write.node];
-  if (write.result == Operation::Result::open) {
-    writer.writes.push_back(write.version);
-    writes_.emplace(write.version, Write{write.node, write.key != 0});
-  } else if (write.result == Operation::Result::ok) {
+  const auto [own, is_new] = writes_.try_emplace(write.version, Write{write.node, write.key != 0});
+  if (is_new) writer.writes.push_back(write.version);
+  if (write.result == Operation::Result::ok) {
     if (++writer.taken == 1) writer.first_taken = write.completed;
-    writes_.at(write.version).is_taken = true;
+    own->second.is_taken = true;
     update_misses_of(write.node);
   }
 }
