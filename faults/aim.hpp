@@ -21,6 +21,9 @@ class Aim {
   /// Whether the rule has `protocol`, `port` or `opened_by`.
   bool is_narrow() const { return is_narrow_; }
 
+  /// Whether it takes HTTP requests as a whole, and so spares the packets of their connections.
+  bool takes_requests() const { return requests_; }
+
  private:
   bool datagrams_ = false;
   bool packets_ = false;

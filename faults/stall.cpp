@@ -50,7 +50,8 @@ Kind stall() {
       .drawings =
           {{.name = "slow threads", .noun = "threads that stall", .keys = drawn_stall, .least_nodes = 1}},
       .why_not_elsewhere = "Hearsay sees all system calls only of servers",
-      .instruction = "Delay single threads of {nodes} at their system calls, by up to {delay}",
+      .instruction =
+          "Delay single threads of {nodes} at {probability} of their system calls, by up to {delay}",
       .narration = "single threads of {nodes} are up to {delay} late",
       .on_nodes = new_fault<Stalling>};
 }

@@ -82,26 +82,30 @@ bool stays_connected(const scenario::Fault& rule, const scenario::Scenario& scen
   return reached.size() == nodes;
 }
 
+bool ends_with_its_round(const scenario::Fault& rule, const scenario::Scenario& scenario) {
+  return std::ranges::any_of(scenario.faults, [&rule](const scenario::Fault& other) {
+    return other.effect == Effect::settles && other.window.at >= rule.window.at &&
+           other.window.at - rule.window.at < rule.window.length;
+  });
+}
+
 /// "At 1s", "During the whole run", "From 2s until the recovery period".
 std::string time_in_words(const scenario::Fault& rule, const scenario::Scenario& scenario, bool is_one_run) {
   const bool varies = rule.spread && !is_one_run;
   std::string start =
       varies ? span_in_words(rule.spread->earliest.at, rule.spread->at) : format_duration(rule.window.at);
   bool is_first = rule.window.at == 0 && !varies;
-  bool is_postponed = false;
-  bool ends_with_round = false;
-  for (const scenario::Fault& other : scenario.faults)
-    if (other.effect == Effect::settles) {
-      is_postponed |= other.window.at < rule.window.at;
-      ends_with_round |=
-          other.window.at >= rule.window.at && other.window.at - rule.window.at < rule.window.length;
-    }
+  const bool is_postponed = std::ranges::any_of(scenario.faults, [&rule](const scenario::Fault& other) {
+    return other.effect == Effect::settles && other.window.at < rule.window.at;
+  });
+  const bool ends_with_round = ends_with_its_round(rule, scenario);
   if (is_postponed) start += " (plus the waits of earlier rounds)";
   if (const std::optional<scenario::When>& when = rule.when) {
     start = fmt::format(
         "{} after the first log line{}{} that matches {}", format_duration(when->after),
         when->on == Selector() ? "" : " of " + Wording(rule, scenario, false).words_for(when->on, ""),
         is_first ? "" : " since " + start, quote(when->log));
+    if (when->within != kNever) start += " (if that comes within " + format_duration(when->within) + ")";
     is_first = false;
   }
   if (!is_lasting(rule) || (rule.window.length != kNever && !ends_with_round)) return "At " + start;
@@ -140,7 +144,7 @@ std::string Wording::in(std::string text) {
   fill("signal", [this] { return has_programs_ ? " with SIGKILL" : ""; });
   fill("dropped", [this] {
     return says("what", "response") ? "responses to the messages"
-           : says("what", "both")   ? "messages, and as many of the responses to the messages"
+           : says("what", "both")   ? "messages (and of their responses)"
                                     : "messages";
   });
   for (const Parameter& parameter : kind_.known.declaration.parameters)
@@ -151,7 +155,9 @@ std::string Wording::in(std::string text) {
   if (says("direction", "one-way")) text += ", only in this direction";
   if (is_lasting(rule_) && rule_.window.length != kNever)
     text += (text.find(',') == std::string::npos ? " " : ", ") + length();
-  if (rule_.window.every != 0) text += ", every " + format_duration(rule_.window.every);
+  if (rule_.window.every != 0)
+    text +=
+        (rule_.effect == Effect::joins ? ", one every " : ", every ") + format_duration(rule_.window.every);
   text += restart();
 
   std::vector<std::string> others;
@@ -269,7 +275,9 @@ std::string Wording::sides() const {
 }
 
 std::string description_of(const scenario::Fault& rule, const scenario::Scenario& scenario, bool is_one_run) {
-  std::string what = Wording(rule, scenario, is_one_run).instruction();
+  scenario::Fault played = rule;
+  if (is_lasting(rule) && ends_with_its_round(rule, scenario)) played.window.length = kNever;
+  std::string what = Wording(std::move(played), scenario, is_one_run).instruction();
   what.front() = static_cast<char>(std::tolower(what.front()));
   if (!rule.role.empty()) what += ". This hits only nodes with the role " + quote(rule.role);
   if (rule.effect == Effect::separates && stays_connected(rule, scenario))

@@ -79,6 +79,10 @@ class Transport : public history::Observer {
   /// The number of HTTP requests that nodes have sent each other since time 0.
   virtual std::uint64_t requests() const { return 0; }
 
+  /// The number of packets since time 0 that no fault could drop, because faults drop whole HTTP requests in
+  /// their place.
+  virtual std::uint64_t spared_packets() const { return 0; }
+
   /// Who floods whom, if more is on its way than any machine could carry for long.
   virtual std::optional<measure::Finding> flood() const = 0;
 

@@ -188,7 +188,8 @@ void World::count_exposed_traffic() {
   const std::optional<Sent> before = std::exchange(sent_before_round_, {});
   if (!before) return;
   found_.measure(measure::kExposedMessages)
-      .add(static_cast<std::int64_t>(ledger_.messages().sent - before->messages));
+      .add(static_cast<std::int64_t>(ledger_.messages().sent - transport_->spared_packets() -
+                                     before->messages));
   found_.measure(measure::kExposedRequests)
       .add(static_cast<std::int64_t>(transport_->requests() - before->requests));
 }
@@ -240,7 +241,7 @@ void World::give_up_round() {
 }
 
 Duration World::begin_round() {
-  sent_before_round_ = {ledger_.messages().sent, transport_->requests()};
+  sent_before_round_ = {ledger_.messages().sent - transport_->spared_packets(), transport_->requests()};
   const Duration pause = now() - round_ended_;
   for (scenario::Fault& fault : ahead_) fault.window.at += pause;
   deadline_ += pause;

@@ -65,9 +65,15 @@ ValueType<double> factor() {
 ValueType<double> rate() {
   constexpr double kMost = 1e9;
   constexpr double kLeast = 0.001 / 3600;
-  return number_within(
+  ValueType<double> type = number_within(
       "a rate from 0.001/h to 1000000000/s, such as \"2/s\", \"30/m\", \"5/h\" or 2, a number per second",
       kLeast, kMost, parse_rate);
+  type.read = [read = type.read](const Node& node) -> Reading<double> {
+    const auto* text = node.as<Text>();
+    if (text == nullptr || !(text->text.ends_with("bps") || text->text.ends_with("bit"))) return read(node);
+    return {{}, R"(has a unit of bandwidth; give a throttle its bytes per second, as in bytes = "125000/s")"};
+  };
+  return type;
 }
 
 /// Makes a type of Value from a type of T. Its values hold the alternative `As`.

@@ -47,7 +47,7 @@ constexpr auto kOtherNames = std::to_array<Meant>({
     {"latency jitter delay", "to from kind", R"(add another fault with kind = "delay")"},
     {"rate chance toxicity percent percentage loss duplicate corrupt reorder", "probability"},
     {"probability chance toxicity percent percentage reorder", "correlation delay",
-     R"(to delay only some messages, write kind = "reorder", probability = "20%")"},
+     R"(to delay only some messages, write kind = "reorder", probability = "20%"; over TCP, pick senders with from = { count = 1 })"},
     {"probability toxicity", "direction between",
      R"(to lose only some messages, use the kind "drop" with "from" and "to")"},
     {"correlation", "what probability", R"(for losses in a row, write kind = "burst", burst_length = 3)"},
@@ -61,7 +61,7 @@ constexpr auto kOtherNames = std::to_array<Meant>({
     // Whom it hits.
     {"groups sides nodes node selector target targets mode value", "between"},
     {"stream", "direction between", R"(write direction = "one-way")"},
-    {"to from upstream downstream", "one-way"},
+    {"to from upstream downstream", "one-way", R"(write "one-way", and name the senders first in "between")"},
     {"mode value toxicity", "nodes kind", "to pick nodes at random, write nodes = { count = 1 }"},
     {"mode value toxicity", "from kind", "to pick senders at random, write from = { count = 1 }"},
     {"selector target targets pods", "nodes kind"},

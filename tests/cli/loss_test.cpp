@@ -29,6 +29,35 @@ TEST_F(MeasuredLoss, IncludesTheOtherFaultsInCompareAndLimit) {
   EXPECT_EQ(limit["other_dropping_faults"], nlohmann::json::array({"radio"}));
 }
 
+TEST_F(MeasuredLoss, AChartSaysWhatTheLossOfAllMessagesHides) {
+  const auto chart = [this](const std::string& faults) {
+    return command("compare", "cluster.nodes = 4\n" + faults,
+                   {"--loss", "0,100%", "--repeat", "2", "--svg", "-"})
+        .out;
+  };
+  const std::string aimed = chart(fault("loss", "drop", "probability = 0\nto = 2"));
+  EXPECT_THAT(aimed, HasSubstr("at a targeted loss of 0; 0% do at 100%"));
+  EXPECT_THAT(aimed, HasSubstr("node 2"));
+  EXPECT_THAT(chart(fault("death", "kill", "nodes = 3\nat = '0s'")), HasSubstr("node 3"));
+  EXPECT_THAT(chart(fault("echo", "duplicate", "probability = 1")), HasSubstr("adds copies"));
+  EXPECT_THAT(chart(fault("noise", "corrupt", "probability = 0.5")), HasSubstr("damages messages"));
+}
+
+TEST_F(MeasuredLoss, ADeadNodeIsNotTheOnlyCauseBesideAPartition) {
+  const std::string death =
+      "world = 'sim'\ncluster.nodes = 4\n" + fault("death", "kill", "nodes = 3\nat = '0s'");
+  EXPECT_THAT(command("run", death, {}).out, Not(HasSubstr("also dropped")));
+  EXPECT_THAT(command("run", death + fault("cut", "partition", "between = [3, '*']"), {}).out,
+              HasSubstr("also dropped"));
+}
+
+TEST_F(MeasuredLoss, AFaultThatARoundEndsHasNoOtherLength) {
+  const std::string faults = fault("loss", "drop", "probability = 0.1\nat = '2s'\nfor = '30s'") +
+                             fault("rest", "settle", "at = '5s'");
+  EXPECT_EQ(result_of(server("", kMembers + faults), {"--repeat", "1"})["faults"][0]["description"],
+            "From 2s until the round ends: drop 10% of the messages.");
+}
+
 TEST_F(MeasuredLoss, OfServersLeavesOutTheRecoveryPeriodAndIsStored) {
   const auto rows = result_of(server("", kMembers), {"--loss", "0,30%", "--repeat", "1"}, "sweep");
   const auto& loss = rows[1]["measured_loss"]["packet_loss"];
@@ -43,6 +72,7 @@ TEST_F(MeasuredLoss, OfAnHttpServerIsInRequestsUnlessTheProtocolIsTcp) {
   EXPECT_EQ(row["measured_loss"]["request_loss"]["sent"], row["faults"][0]["eligible"]);
   EXPECT_EQ(row["measured_loss"]["request_loss"]["dropped"], row["faults"][0]["hit"]);
   EXPECT_EQ(row["measured_loss"]["packet_loss"]["dropped"], 0);
+  EXPECT_EQ(row["measured_loss"]["packet_loss"]["sent"], 0) << "the fault cannot hit the packets of requests";
   options.insert(options.end(), {"--set", "fault.loss.protocol=tcp"});
   const auto loss = result_of(kHttp, options, "sweep")[1]["measured_loss"];
   EXPECT_EQ(loss["request_loss"]["dropped"], 0);

@@ -147,9 +147,13 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
     }
   }
   if (runner::interrupted()) exit_code = kInterrupted;
-  if (!options.repeat && exit_code == kPass && !comparison.rows.empty())
-    options.rows.outputs.say_line(shown_count(comparison.rows.front().result.outcome.runs, "run") +
-                                  " of each row");
+  if (!options.repeat && exit_code == kPass && !comparison.rows.empty()) {
+    const std::uint32_t runs = comparison.rows.front().result.outcome.runs;
+    options.rows.outputs.say_line(shown_count(runs, "run") + " of each row" +
+                                  (adds_runs(variants, options) && runs < questions::kLooks.front()
+                                       ? ": the budget does not allow enough runs to judge all these rows"
+                                       : ""));
+  }
   return worse(exit_code, conclude(std::move(comparison), reference_row, options.rows));
 }
 

@@ -112,7 +112,7 @@ void Overrides::add_loss_to(CLI::App& command) {
   command
       .add_option_function<std::string>("--loss", take,
                                         "Set the probability of the fault called loss. If the scenario has "
-                                        "no such fault, add one that drops messages from start to end")
+                                        "no such fault, add one that drops messages on all links")
       ->type_name("SHARE");
 }
 

@@ -55,7 +55,7 @@ void GridOptions::add_to(CLI::App& command) {
   command
       .add_option("--loss", loss,
                   "Vary the probability of the fault called loss, 0..70%:10%. If the scenario has no such "
-                  "fault, add one that drops messages from start to end")
+                  "fault, add one that drops messages on all links")
       ->type_name("SHARES");
 }
 

@@ -6,6 +6,8 @@
 #include <array>
 #include <string>
 
+#include "faults/aim.hpp"
+
 namespace hearsay::programs {
 namespace {
 
@@ -70,6 +72,16 @@ void Wires::advance(Tick now) {
 void Wires::set_slow(NodeId node, faults::Slowness& by, bool is_slow, Tick now) {
   is_slow ? slow_.slow(node, by) : slow_.unslow(node, by);
   inbox_.attention_changed(node, now - began_);
+}
+
+std::uint64_t Wires::spared_packets() const {
+  std::uint64_t spared = 0;
+  for (const scenario::Fault& fault : scenario_.faults) {
+    if (!fault.may_drop()) continue;
+    if (!faults::Aim(fault).takes_requests()) return 0;
+    spared = http_packets_;
+  }
+  return spared;
 }
 
 // ---- Packets leave.
@@ -201,6 +213,7 @@ void Wires::note_sent(const Batch& batch, const measure::Connection& connection)
                 connection.what == measure::Connection::What::opens);
   if (fate != kGoesOn && hooks_.lost) hooks_.lost(batch.from()[0], batch.to()[0], fate - std::size_t{1});
   const Traffic::Unit unit = batch.traffic().unit;
+  http_packets_ += unit == Traffic::Unit::http_packet ? 1 : 0;
   events_.add({.at = batch.at()[0],
                .kind = measure::Event::Kind::send,
                .from = batch.from()[0],

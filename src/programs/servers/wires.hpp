@@ -92,6 +92,9 @@ class Wires {
   /// The number of HTTP requests since time 0, including the dropped ones.
   std::uint64_t requests() const { return requests_; }
 
+  /// See Transport.
+  std::uint64_t spared_packets() const;
+
  private:
   using Packet = host::net::Packet;
   using Way = std::pair<host::net::Address, host::net::Address>;  // from, to
@@ -152,6 +155,7 @@ class Wires {
   std::vector<bool> is_addressed_;
   std::uint64_t bytes_under_way_ = 0;
   std::uint64_t requests_ = 0;
+  std::uint64_t http_packets_ = 0;
   Batch batch_;
   Digest digest_;
 };

@@ -11,6 +11,7 @@
 #include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
 #include "results/report/figures.hpp"
+#include "results/report/result_tables.hpp"
 #include "results/verdict/doubt.hpp"
 #include "results/verdict/rates.hpp"
 
@@ -196,7 +197,14 @@ LossLegend loss_legend(const Comparison& comparison) {
   }
   if (!comparison.rows.empty())
     for (const Setting& setting : comparison.rows.front().settings) keys.push_back(setting.key);
-  return loss_legend(scenarios, keys, total);
+  LossLegend legend = loss_legend(scenarios, keys, total);
+  for (std::size_t i = 0; i < comparison.rows.size(); ++i)
+    if (const auto lost = lost_to_down_nodes(comparison.rows[i].result.outcome); !lost.empty()) {
+      legend.notes.push_back(
+          fmt::format("Nodes that are down count in the rate. In row {}, {}.", i + 1, lost.front()));
+      break;
+    }
+  return legend;
 }
 
 std::vector<Table::Column> columns(const Comparison& comparison, const LossLegend& loss) {

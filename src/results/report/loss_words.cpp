@@ -33,20 +33,54 @@ std::vector<std::string> sentences_of(const LossLegend& legend) {
   return all;
 }
 
-/// Adds what there is to say about the dropping faults of one row.
-void add_dropping_faults(const scenario::Scenario& scenario, const std::vector<std::string>& keys,
-                         bool drops_requests, LossLegend& legend) {
+/// Whether a fault spares some links or times, or drops only responses. Its probability then says more than
+/// the loss of all traffic.
+bool is_aimed(const Fault& fault, const scenario::Scenario& scenario) {
+  const scenario::Selector any;
+  return fault.from != any || fault.to != any || fault.opened_by != any || fault.port != 0 ||
+         fault.window.at > 0 || fault.window.length != kNever || fault.when || fault.limit ||
+         (fault.has("what") && fault.is("what", "response")) ||
+         std::ranges::count(scenario.faults, scenario::Effect::settles, &Fault::effect) > 0;
+}
+
+void add_aimed_faults(const scenario::Scenario& last, const std::vector<std::string>& keys,
+                      LossLegend& legend) {
+  for (const Fault& fault : last.faults)
+    if (fault.may_drop() && std::ranges::count(keys, key_of_probability(fault)) > 0 &&
+        is_aimed(fault, last)) {
+      legend.is_aimed = true;
+      legend.notes.push_back(fmt::format(
+          "The fault {} hits only a part of the traffic. With its last value, it acts as follows. {}",
+          quote(fault.name), printable(faults::description_of(fault, last, false))));
+    }
+}
+
+/// Adds what there is to say about the dropping faults of one row. `origin` names its file, if rows differ in
+/// that.
+void add_dropping_faults(const scenario::Scenario& scenario, const std::string& origin,
+                         const std::vector<std::string>& keys, bool drops_requests, LossLegend& legend) {
   const bool adds_loss = std::ranges::count(keys, "fault.loss.probability") > 0;
   for (const Fault& fault : scenario.faults) {
-    if (!fault.may_drop() || is_turned_off(fault)) continue;
+    if (is_turned_off(fault)) continue;
+    if (fault.effect == scenario::Effect::copies)
+      add_once(legend.notes,
+               fmt::format(
+                   "The fault {}{} adds copies. They count as traffic, so they may lower the measured loss.",
+                   quote(fault.name), origin));
+    if (fault.effect == scenario::Effect::damages)
+      add_once(legend.notes,
+               fmt::format(
+                   "The fault {}{} damages messages. They do not count as loss, even if nodes reject them.",
+                   quote(fault.name), origin));
+    if (!fault.may_drop()) continue;
     const bool drops_responses = fault.has("what") && !fault.is("what", "request");
     if (drops_responses)
       add_once(
           legend.notes,
           fmt::format("The fault {} drops responses. They do not count as loss, since their messages arrive.",
                       quote(fault.name)));
-    if (drops_requests && fault.drops_uniformly() && !drops_responses && fault.protocol != "tcp" &&
-        fault.protocol != "udp") {
+    if (drops_requests && fault.drops_uniformly() && !fault.is("what", "response") &&
+        fault.protocol != "tcp" && fault.protocol != "udp") {
       add_once(legend.notes,
                fmt::format("The fault {} drops whole HTTP requests, which TCP does not retransmit.",
                            quote(fault.name)));
@@ -56,8 +90,8 @@ void add_dropping_faults(const scenario::Scenario& scenario, const std::vector<s
     const auto is_own = [&](const std::string& key) { return key.starts_with("fault." + fault.name + '.'); };
     if (std::ranges::any_of(keys, is_own)) continue;
     add_once(legend.other_faults, fault.name);
-    add_once(legend.notes, fmt::format("The measured loss includes the fault {}. {}", quote(fault.name),
-                                       printable(faults::description_of(fault, scenario, false))));
+    add_once(legend.notes, fmt::format("The measured loss includes the fault {}{}. {}", quote(fault.name),
+                                       origin, printable(faults::description_of(fault, scenario, false))));
     if (adds_loss && fault.has("probability"))
       add_once(legend.advice, {fmt::format("To vary {} instead of adding a loss to it, replace --loss with:",
                                            quote(fault.name)),
@@ -103,7 +137,6 @@ bool is_loss_key(const std::string& key, const scenario::Scenario& scenario) {
 
 std::string LossLegend::text(const TextStyle& style) const {
   std::string all;
-  if (units.empty()) return all;
   for (const std::string& sentence : sentences_of(*this)) all += wrapped(sentence, 0, style.width) + '\n';
   for (const auto& [sentence, option] : advice)
     all += wrapped(sentence, 0, style.width) + "\n  " + printable(option) + '\n';
@@ -112,7 +145,6 @@ std::string LossLegend::text(const TextStyle& style) const {
 
 std::string LossLegend::markdown() const {
   std::string all;
-  if (units.empty()) return all;
   for (const std::string& sentence : sentences_of(*this)) all += '\n' + markdown_text(sentence) + '\n';
   for (const auto& [sentence, option] : advice)
     all += '\n' + markdown_text(sentence) + "\n\n    " + printable(option) + '\n';
@@ -132,8 +164,13 @@ LossLegend loss_legend(const std::vector<const scenario::Scenario*>& scenarios,
   LossLegend legend;
   for (const LossName& name : kLossNames)
     if (drops_any ? drops(name.unit) : varies_loss && total.contains(name.unit)) legend.units.push_back(name);
+  if (varies_loss) add_aimed_faults(*scenarios.back(), keys, legend);
+  const bool has_one_file =
+      std::ranges::all_of(scenarios, [&](const auto* each) { return each->file == scenarios.front()->file; });
   for (const scenario::Scenario* scenario : scenarios)
-    add_dropping_faults(*scenario, keys, drops(measure::LossUnit::requests), legend);
+    add_dropping_faults(*scenario, has_one_file ? "" : " of " + printable(scenario->name), keys,
+                        drops(measure::LossUnit::requests), legend);
+  if (legend.units.empty()) return {.other_faults = legend.other_faults};
   if (legend.notes.size() > kMostNotes) {
     legend.notes.resize(kMostNotes - 1);
     legend.notes.push_back(

@@ -47,11 +47,11 @@ double messages_of(const Row& row) { return measure::summarize(row.result.outcom
 struct Step {
   double points = 0;  ///< how much higher the commit rate is, in points; 0 if that is not sure
   double messages = 1;
-  const Row* from = nullptr;
+  const Row* to = nullptr;
 };
 
 Step step_of(const Row& from, const Row& to) {
-  Step step = {.messages = messages_of(to) / messages_of(from), .from = &from};
+  Step step = {.messages = messages_of(to) / messages_of(from), .to = &to};
   const verdict::CommitRate before(from.result.outcome);
   const verdict::CommitRate after(to.result.outcome);
   if (before.value() && after.value() && after.interval().low > before.interval().high)
@@ -85,7 +85,7 @@ std::string next_setting(const Comparison& comparison, const std::string& along,
     if (!best) continue;
     const std::string place =
         along == now.key ? ""
-                         : " at " + labels.place(value_of(*best->from, along), losses_of(best->from->result));
+                         : " at " + labels.place(value_of(*best->to, along), losses_of(best->to->result));
     return sentence(fmt::format("{} {}", now.key.substr(kOfProtocol.size()), *next), *best, place);
   }
   return "";

@@ -110,6 +110,9 @@ std::vector<std::string> lost_to_down_nodes(const Outcome& outcome) {
   }
   if (untold > 0)
     sentences.push_back(shown_count(untold, "more version") + " missed only nodes that were down");
+  if (!groups.empty() && outcome.messages.dropped > 0)
+    sentences.emplace_back(
+        "faults also dropped messages, so these nodes might lack versions even if they were up");
   if (!groups.empty())
     sentences.emplace_back("to ignore nodes that are down, set cluster.commit = \"alive\"");
   return sentences;

@@ -77,8 +77,7 @@ LabelsByKey labels_of(const Comparison& comparison, const LossLegend& loss) {
     const auto sets_loss = [&](const Setting& each) { return is_loss_key(each.key, row.result.scenario); };
     const bool has_one_loss = std::ranges::count_if(row.settings, sets_loss) == 1;
     for (const Setting& each : row.settings)
-      all.try_emplace(each.key, each.key,
-                      has_one_loss && sets_loss(each) ? loss.units : std::vector<LossName>())
+      all.try_emplace(each.key, each.key, has_one_loss && sets_loss(each) ? loss : LossLegend())
           .first->second.add(each.value, losses_of(row.result));
   }
   return all;
@@ -98,7 +97,6 @@ std::string line_of(const Comparison& comparison, const Row& row, const std::str
 
 /// Says how much all faults dropped, and which faults those are.
 std::string footnote_of(const LossLegend& loss, const std::vector<measure::Losses>& rows) {
-  if (loss.units.empty()) return "";
   std::string text;
   for (const LossName& unit : loss.units)
     if (std::ranges::any_of(rows, [&](const auto& row) { return loss_rate(row, unit).has_value(); }))
@@ -227,7 +225,8 @@ bool tell_worse_row(const Comparison& comparison, const std::string& key, const 
     return line_of(comparison, row, key) == line_of(comparison, comparison.rows.front(), key);
   };
   for (const Row& row : comparison.rows)
-    if (!regressions_of(row).empty() && (worse == nullptr || is_first(row) || !is_first(*worse))) worse = &row;
+    if (!regressions_of(row).empty() && (worse == nullptr || is_first(row) || !is_first(*worse)))
+      worse = &row;
   if (worse == nullptr) return false;
   std::vector<std::string> losses;
   for (const verdict::Change& each : regressions_of(*worse))
@@ -339,7 +338,7 @@ Slide slide_of(const Comparison& comparison) {
 }
 
 Slide slide_of(const Limit& limit) {
-  Labels labels(limit.key, limit.varies_loss ? limit.loss.units : std::vector<LossName>());
+  Labels labels(limit.key, limit.varies_loss ? limit.loss : LossLegend());
   std::vector<std::string> values;
   std::vector<measure::Losses> losses;
   for (const LimitRow& row : limit.rows) {

@@ -1,5 +1,7 @@
 #include "results/report/slide_labels.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "results/report/comparison_cells.hpp"
@@ -17,25 +19,31 @@ std::string Labels::axis() const {
   std::string text;
   for (const LossName& unit : units_)
     text.append(text.empty() ? "measured loss of " : " / ").append(unit.plural);
-  return text;
+  return is_aimed_ ? fmt::format("{} ({})", short_key(key_), text) : text;
 }
 
 std::string Labels::tick(const std::string& value) const {
   std::string text;
   for (const LossName& unit : units_) text += (text.empty() ? "" : " / ") + loss_range(rows_.at(value), unit);
-  return text.empty() ? value : text;
+  return text.empty() ? value : is_aimed_ ? fmt::format("{} ({})", value, text) : text;
+}
+
+/// A headline has room for one unit. The last one does the most harm. Null: the headline shows the value as
+/// it was set.
+const LossName* Labels::unit_of_headline(const measure::Losses& losses) const {
+  return units_.empty() || is_aimed_ || !loss_rate(losses, units_.back()) ? nullptr : &units_.back();
 }
 
 std::string Labels::place(const std::string& value, const measure::Losses& losses) const {
   if (key_.empty()) return value;
-  return units_.empty() ? named(key_, value) : "a loss of " + loss_in_words(losses, units_);
+  if (is_aimed_) return "a targeted loss of " + value;
+  const LossName* const unit = unit_of_headline(losses);
+  return unit == nullptr ? named(key_, value) : "a loss of " + loss_in_words(losses, {*unit});
 }
 
 std::string Labels::brief(const std::string& value, const measure::Losses& losses) const {
-  std::string text;
-  for (const LossName& unit : units_)
-    if (loss_rate(losses, unit)) text += (text.empty() ? "" : " and ") + loss_cell(losses, unit);
-  return text.empty() ? value : text;
+  const LossName* const unit = unit_of_headline(losses);
+  return unit == nullptr ? value : loss_cell(losses, *unit);
 }
 
 std::string loss_range(const std::vector<measure::Losses>& rows, const LossName& unit) {

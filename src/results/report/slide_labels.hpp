@@ -1,7 +1,8 @@
 #pragma once
 
 // The words with which a chart names the values of a key. For the probability of a dropping fault, they show
-// the measured loss of all faults, since people share a chart without its scenario.
+// the measured loss of all faults, since people share a chart without its scenario. An aimed loss keeps its
+// own value, too.
 
 #include <map>
 #include <string>
@@ -13,8 +14,9 @@ namespace hearsay::report {
 
 class Labels {
  public:
-  /// `units` is empty unless the key sets a loss. An empty key stands for the names of scenarios.
-  Labels(std::string key, std::vector<LossName> units) : key_(std::move(key)), units_(std::move(units)) {}
+  /// `loss` is empty unless the key sets a loss. An empty key stands for the names of scenarios.
+  Labels(std::string key, const LossLegend& loss)
+      : key_(std::move(key)), units_(loss.units), is_aimed_(loss.is_aimed) {}
 
   /// Notes the loss of a row that has this value.
   void add(const std::string& value, const measure::Losses& losses);
@@ -32,8 +34,11 @@ class Labels {
   std::string brief(const std::string& value, const measure::Losses& losses) const;
 
  private:
+  const LossName* unit_of_headline(const measure::Losses& losses) const;
+
   std::string key_;
   std::vector<LossName> units_;
+  bool is_aimed_;
   std::map<std::string, std::vector<measure::Losses>> rows_;
 };
 
