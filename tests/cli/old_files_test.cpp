@@ -48,10 +48,12 @@ class OldFiles : public ::testing::Test {
   /// The figures of the rows, without their comparisons, which follow today's rule.
   static Json figures(const Json& rows) {
     Json all = Json::array();
-    for (const Json& row : rows)
+    for (Json row : rows) {
+      for (Json& fault : row["faults"]) fault.erase("description");  // The fixtures are older than this key.
       all.push_back({row["settings"], row["runs"], row["versions"]["committed"], row["versions"]["lost"],
                      row["commit_latency_ms"], row["coverage"], row["messages"]["sent"], row["faults"],
                      row["lost_versions"].size(), row["trace_digest"], row["learned_digest"], row["theory"]});
+    }
     return all;
   }
 

@@ -158,7 +158,7 @@ const Arrows& designed_arrows() {
       {"baseline", {"base", "scenario", "measure", "verdict"}},
       {"store", {"base", "measure"}},
       {"record", {"base", "verdict"}},
-      {"report", {"base", "scenario", "measure", "checks", "verdict", "record"}},
+      {"report", {"base", "scenario", "measure", "faults", "checks", "verdict", "record"}},
       {"page", {"base", "scenario", "measure", "faults", "engine", "report"}},
       {"runner", {"sim", "live", "programs", "verdict", "report"}},
       {"search", {"base", "scenario", "measure", "faults"}},

@@ -32,10 +32,10 @@ TEST(AddedRuns, EndAtTheFirstLookIfRowsAreEqualOrFarApart) {
 }
 
 TEST(AddedRuns, GoOnWhileARowSeemsToDiffer) {
-  const measure::Outcome outcome = last_row_of({"20%", "25%"});
+  const measure::Outcome outcome = last_row_of({"20%", "28%"});
   EXPECT_GT(outcome.runs, 24U);
   EXPECT_TRUE(outcome.sequential);
-  EXPECT_EQ(last_row_of({"20%", "25%"}, 2).learned_digest, outcome.learned_digest);
+  EXPECT_EQ(last_row_of({"20%", "28%"}, 2).learned_digest, outcome.learned_digest);
 }
 
 TEST(AddedRuns, AreTheRunsThatRepeatWouldMake) {

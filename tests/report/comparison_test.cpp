@@ -37,7 +37,7 @@ Comparison three() {
 
 TEST(ComparisonText, ShowsOneRowASetting) {
   const std::string text = to_text(three(), {.width = 200});
-  EXPECT_THAT(text, AllOf(StartsWith("bad wifi  gossip.fanout  rate"), HasSubstr("reference"),
+  EXPECT_THAT(text, AllOf(StartsWith("bad wifi  gossip.fanout  message loss  rate"), HasSubstr("reference"),
                           HasSubstr("-25.0 (-40.0..-10.0)"), HasSubstr("worse"), Not(HasSubstr("\x1b"))));
   EXPECT_THAT(text, HasSubstr("············○·····"));
   EXPECT_THAT(to_text(three(), {.colour = true, .width = 200}), HasSubstr("\x1b[31mworse\x1b[0m"));
@@ -86,11 +86,12 @@ TEST(ComparisonJson, IsTheResultObjectWithItsStanding) {
 TEST(ComparisonCsv, HasOneLineARow) {
   const std::string text = to_csv(three());
   EXPECT_THAT(text, StartsWith("scenario,fault.bad wifi.probability,gossip.fanout,world,runs,"));
-  EXPECT_THAT(text, AllOf(HasSubstr(",0.5,,,,,,reference,no\r\n"), HasSubstr(",-0.4,-0.1,,,worse,no\r\n")));
+  EXPECT_THAT(text, AllOf(HasSubstr(",0.5,,,,,,reference,no,0.2994011976047904,,,\r\n"),
+                          HasSubstr(",-0.4,-0.1,,,worse,no,")));
 }
 
 TEST(ComparisonMarkdown, IsATableWhoseTextIsEscaped) {
-  EXPECT_THAT(to_markdown(three()), AllOf(StartsWith("| bad wifi | gossip.fanout | rate |"),
+  EXPECT_THAT(to_markdown(three()), AllOf(StartsWith("| bad wifi | gossip.fanout | message loss | rate |"),
                                           HasSubstr("\n| ---: | ---: |"), HasSubstr("| a\\|b | 3 |")));
 }
 

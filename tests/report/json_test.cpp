@@ -23,11 +23,12 @@ std::vector<std::string> keys(const Json& object) {
 
 TEST(JsonReport, HasTheKeysOfTheSchemaInTheirOrder) {
   const Json json = shown(lossy());
-  EXPECT_THAT(keys(json), ElementsAre("schema", "scenario", "file", "world", "seed", "runs", "nodes",
-                                      "duration_ms", "interrupted", "unit", "interval", "versions",
-                                      "commit_rate", "commit_latency_ms", "coverage", "messages", "faults",
-                                      "expectations", "verdict", "trace_digest", "learned_digest", "lag_ms",
-                                      "served", "programs", "reasons", "bugs", "lost_versions", "unchecked"));
+  EXPECT_THAT(keys(json),
+              ElementsAre("schema", "scenario", "file", "world", "seed", "runs", "nodes", "duration_ms",
+                          "interrupted", "unit", "interval", "versions", "commit_rate", "commit_latency_ms",
+                          "coverage", "messages", "measured_loss", "dropping_faults", "faults",
+                          "expectations", "verdict", "trace_digest", "learned_digest", "lag_ms", "served",
+                          "programs", "reasons", "bugs", "lost_versions", "unchecked"));
   EXPECT_THAT(keys(json["versions"]),
               ElementsAre("published", "committed", "lost", "never_entered", "open", "overtaken", "foreign"));
   EXPECT_THAT(keys(json["commit_rate"]), ElementsAre("value", "low", "high", "confidence"));
@@ -37,7 +38,7 @@ TEST(JsonReport, HasTheKeysOfTheSchemaInTheirOrder) {
                           "rejected", "foreign", "per_version", "redundancy", "bytes"));
   EXPECT_THAT(keys(json["faults"][0]),
               ElementsAre("name", "kind", "eligible", "hit", "off", "opened", "expected_hits", "observed",
-                          "low", "high", "confidence", "expected", "instants", "times_ms"));
+                          "low", "high", "confidence", "expected", "instants", "times_ms", "description"));
   EXPECT_THAT(keys(json["lag_ms"]), ElementsAre("p50", "p99", "max"));
 }
 

@@ -26,6 +26,7 @@ TEST(Text, ShowsAllOfALossyRun) {
   coverage     99.8%
   messages     15030 sent = 10521 delivered + 4500 dropped + 9 failed + 0 in flight
                752 per version, 14.1 needless per useful one
+  total loss   29.9% of messages
   machine lag  p50 120us, p99 1.5ms, max 20ms
 
   fault     kind   matched   hit  observed  interval        expected
@@ -170,11 +171,12 @@ TEST(Text, TellsOfAVersionThatEveryHolderForgot) {
   result.outcome.versions[0].down = 50;
   EXPECT_THAT(to_text(result, {.width = 200}),
               AllOf(HasSubstr("  lost version 1: every node that held it was wiped\n"),
-                    Not(HasSubstr("unless commit = \"alive\""))));
+                    Not(HasSubstr("commit = \"alive\""))));
   result.outcome.versions[1].down = 1;
-  EXPECT_THAT(to_text(result, {.width = 200}),
-              AllOf(HasSubstr("  lost version 2: reached 49 of 50 nodes; the other is down\n"),
-                    HasSubstr("unless commit = \"alive\"")));
+  result.outcome.versions[1].down_nodes = {7};
+  EXPECT_THAT(
+      to_text(result, {.width = 200}),
+      AllOf(HasSubstr("  version 2 missed only node 7, which was down\n"), HasSubstr("commit = \"alive\"")));
 }
 
 TEST(SummaryTable, OneLineAResult) {

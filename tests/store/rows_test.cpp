@@ -24,11 +24,12 @@ auto parts(const measure::Taken& taken) {
 
 auto parts(const measure::VersionRecord& record) {
   const auto& [run, version, end, published, committed, required, holding, learnings, sent, last_learned,
-               taken, refused, foreign, down, overtaken, write, coverage, earliest, latest, unsure, sure] =
-      record;
+               taken, refused, foreign, down, overtaken, write, coverage, earliest, latest, unsure, sure,
+               down_nodes] = record;
   static_cast<void>(write);
   static_cast<void>(foreign);
   static_cast<void>(sure);
+  static_cast<void>(down_nodes);
   std::vector<decltype(parts(taken[0]))> by_fault;
   for (const measure::Taken& each : taken) by_fault.push_back(parts(each));
   return std::tuple(run, version, end, published, committed, required, holding, learnings, sent, last_learned,

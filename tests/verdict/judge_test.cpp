@@ -264,7 +264,9 @@ TEST(Judge, CountsAreThoseOfTheWorstRun) {
   const Judgement judgement = judge(scenario, runs_that_lost({0, 2, 0, 1}, scenario));
   EXPECT_EQ(judgement.expectations[0].verdict, Verdict::pass)
       << "three are lost in all, but no more than two in a run";
-  EXPECT_EQ(judgement.expectations[0].why, "it is 2 in seed 8, the worst of 4 runs");
+  EXPECT_EQ(judgement.expectations[0].why,
+            "it is 2 in seed 8, the worst of 4 runs; 3 versions were lost in all, but the bound is for each "
+            "run alone");
   EXPECT_EQ(judgement.expectations[1].why, "it is 1800 in seed 8, the worst of 4 runs");
   EXPECT_EQ(judgement.expectations[2].verdict, Verdict::fail);
   EXPECT_EQ(judgement.expectations[3].verdict, Verdict::fail);
@@ -276,7 +278,10 @@ TEST(Judge, RunsThatWereNotAskedForDecideNoFact) {
   outcome.added = 2;
   const Judged judged = judge(scenario, outcome).expectations.at(0);
   EXPECT_EQ(judged.verdict, Verdict::pass);
-  EXPECT_EQ(judged.why, "it is 0 in seed 7; of the 2 runs that were added to decide rates, 1 fail this");
+  EXPECT_EQ(
+      judged.why,
+      "it is 0 in seed 7; of the 2 runs that were added to decide rates, 1 fail this; 3 versions were lost "
+      "in all, but only the first run must meet this bound. To apply it to each run, give --repeat 3");
 }
 
 // The fact holds in the first run, and fails in a quarter of all runs. If it failed in one run of 20, that

@@ -34,8 +34,8 @@ std::string section(const Result& result) {
   const verdict::Judgement& judgement = result.judgement;
   std::string text = heading(result.scenario, verdict::to_string(judgement.verdict));
   if (!judgement.expectations.empty()) text += '\n' + expectations_of(judgement, {}).markdown();
-  if (!result.outcome.faults.empty())
-    text += '\n' + descriptions_of(result).markdown() + '\n' + faults_of(result.outcome).markdown();
+  if (!result.scenario.faults.empty()) text += '\n' + descriptions_of(result).markdown();
+  if (!result.outcome.faults.empty()) text += '\n' + faults_of(result.outcome).markdown();
   if (const std::string note = verdict::unchecked(result.scenario).text(); !note.empty())
     text += list({note});
   return text + list(judgement.reasons) + list(bugs(judgement)) + list(lost_versions(result.outcome)) +

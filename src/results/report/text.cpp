@@ -254,8 +254,9 @@ bool spares_initiator(const scenario::Fault& fault) {
 
 std::string faults(const Result& result, const TextStyle& style) {
   if (result.outcome.faults.empty()) return "";
-  std::string text = '\n' + descriptions_of(result).text("  ", style.width) + '\n' +
-                     faults_of(result.outcome).text("  ", style.width);
+  std::string text =
+      result.scenario.faults.empty() ? "" : '\n' + descriptions_of(result).text("  ", style.width);
+  text += '\n' + faults_of(result.outcome).text("  ", style.width);
   const bool has_initiator = result.scenario.programs.command.empty() && result.scenario.publish.entries == 0;
   const auto spared = std::ranges::find_if(result.scenario.faults, spares_initiator);
   if (has_initiator && spared != result.scenario.faults.end())
