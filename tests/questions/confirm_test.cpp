@@ -112,7 +112,7 @@ class Confirming : public ::testing::Test {
   const Subject subject_ = subject_of(runner::load_text(
       "[nodes]\ncommand = 'it'\nport = 80\nwrite = { run = 'put {version}' }\nread = { log = 'got (.+)' }",
       "it", {}));
-  std::mt19937 random_{7};
+  std::mt19937 random_{7};  // NOLINT(bugprone-random-generator-seed): the tests must repeat
 };
 
 TEST_F(Confirming, PlainRunOfTheSavedScenarioGivesTheSameResult) {

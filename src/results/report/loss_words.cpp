@@ -26,6 +26,7 @@ void add_once(std::vector<T>& all, T item) {
 
 std::vector<std::string> sentences_of(const LossLegend& legend) {
   std::vector<std::string> all;
+  all.reserve(legend.units.size() + legend.notes.size());
   for (const LossName& name : legend.units)
     all.push_back(
         fmt::format("The {} is measured: the share of {} that faults dropped.", name.header, name.plural));
