@@ -8,24 +8,20 @@
 // Slow is not wrong, so a failure that time may mend counts only after a wait.
 //
 // 1. The quiet time. After its faults, and between two rounds, a run waits until the cluster has been right
-// for a
-//    stretch of time, but at most for its quiet time (phases.cpp). If the cluster was right, and is wrong at
-//    the last look, it gets one more quiet time.
-// 2. Patience. In a search, a new failure that outlasts the quiet time gets five minutes. It gets more while
-//    the cluster makes progress, while that is cheap, or if the program was slow before
-//    (checks/patience.hpp). A server waits on in the same run. A read may repair a Maelstrom program, so that
-//    runs again with a longer quiet time (questions/try/confirm.cpp). Outside of a search, it gets one such
-//    run (one_seed.cpp).
-//    A control run has the patience of the run that it tests. A saved scenario gets the longest quiet time
-//    that its run or a control run has needed.
+//    for a stretch of time, but at most for its quiet time (phases.cpp). If the cluster was right, and is
+//    wrong at the last look, it gets one more quiet time.
+// 2. Patience. In a search, a new failure that outlasts the quiet time gets five minutes. It gets more
+//    while the cluster makes progress, while that is cheap, or if the program was slow before
+//    (checks/patience.hpp). A server waits on in the same run. A read may repair a Maelstrom program, so
+//    that runs again with a longer quiet time (questions/try/confirm.cpp). Outside of a search, it gets one
+//    such run (one_seed.cpp). A control run has the patience of the run that it tests. A saved scenario
+//    gets the longest quiet time that its run or a control run has needed.
 // 3. Shortcuts. A generated run or a candidate may end after a short stretch, or once a failure that the
-// search
-//    knows has lasted long enough (checks/wait.hpp). A run of a search has a short bound for a hang. Nothing
-//    new is reported from a shortcut: a run without it confirms the result first (questions/try/confirm.cpp,
-//    questions/shrink/shrink.cpp).
+//    search knows has lasted long enough (checks/wait.hpp). A run of a search has a short bound for a hang.
+//    Nothing new is reported from a shortcut: a run without it confirms the result first
+//    (questions/try/confirm.cpp, questions/shrink/shrink.cpp).
 // 4. After the last read, a check that is in doubt may watch the cluster for five more minutes, and new
-// writes
-//    get their own wait (after_the_read.cpp).
+//    writes get their own wait (after_the_read.cpp).
 
 #include <cstdint>
 #include <optional>
