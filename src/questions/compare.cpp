@@ -27,11 +27,13 @@ class ComparedRows {
   }
 
  private:
+  /// The first look decides the rows that differ much. The others are not worth as long a wait in real time.
   bool can_afford(std::uint32_t runs) const {
+    const Duration most = runs == kLooks.front() ? kMostRealTime : kMostRealTime / 3;
     Duration real_time = 0;
     for (const runner::Runs& row : merged_)
       if (row.outcome && row.outcome->lag) real_time += row.outcome->duration;
-    return runs * rows_.size() <= kMostComparedRuns && real_time / made_ * runs <= kMostRealTime;
+    return runs * rows_.size() <= kMostComparedRuns && real_time / made_ * runs <= most;
   }
 
   /// The rows take turns, so a machine that gets busy slows all of them. Returns false if the work ended
