@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "cli/input/old_options.hpp"
 #include "cli/print.hpp"
 #include "scenario/written.hpp"

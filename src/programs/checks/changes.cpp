@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "base/shown.hpp"
+#include "programs/checks/check.hpp"
 #include "programs/checks/flaws.hpp"
 
 namespace hearsay::checks {

@@ -8,6 +8,7 @@
 
 #include "measure/finding.hpp"
 #include "measure/memory.hpp"
+#include "measure/outcome.hpp"
 #include "programs/checks/same_failure.hpp"
 #include "scenario/scenario.hpp"
 

@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "faults/wording.hpp"
 #include "results/report/markdown.hpp"
 
