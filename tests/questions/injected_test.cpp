@@ -105,6 +105,7 @@ RC_GTEST_PROP(Injected, EachFormatHasTheLossOfTheLedger, ()) {
       nlohmann::json::parse(to_json(comparison))[0]["measured_loss"]["message_loss"]["rate"].get<double>() ==
       rate);
   RC_ASSERT(to_csv(comparison).find(fmt::format(",{},,,", rate)) != std::string::npos);
+  RC_ASSERT(to_csv(comparison).find("radio") != std::string::npos);
   RC_ASSERT(to_junit(comparison).find(fmt::format(R"("message_loss" value="{}")", rate)) !=
             std::string::npos);
   const std::string shown = fmt::format("{:.1f}%", 100 * rate);
