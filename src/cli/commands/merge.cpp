@@ -56,9 +56,12 @@ std::int64_t date_of(const std::string& path) {
 std::vector<record::History> histories_in(const record::Nights& nights, const std::string& path) {
   std::vector<record::History> histories = record::histories_of(nights);
   for (record::History& history : histories)
-    for (record::Trend& trend : history.trends)
+    for (record::Trend& trend : history.trends) {
       trend.example.repeat =
           trend.example.scenario.empty() ? "" : command_to_run(scenario_in(path, trend.key));
+      if (trend.may_be_hidden && !trend.example.repeat.empty())
+        trend.text += ". To replay it: " + trend.example.repeat;
+    }
   return histories;
 }
 

@@ -76,6 +76,28 @@ Sighting sightings_of(const std::string& signature, const Facts& facts) {
   return all;
 }
 
+/// Whether another failure may have ended the runs that would have shown a signature: in a test that showed
+/// it, that failure is new, or has grown by at least half of the signature's share.
+bool may_hide(const std::string& signature, const Facts& then, const Facts& now) {
+  const auto share_of = [](const std::string& name, const Facts& facts) {
+    return static_cast<double>(sightings_of(name, facts).runs) /
+           static_cast<double>(std::max<std::uint64_t>(facts.runs, 1));
+  };
+  return share_of(signature, then) > 0 && std::ranges::any_of(now.bugs, [&](const auto& each) {
+           const double before = share_of(each.first.name, then);
+           return each.first.of != Item::Of::warning &&
+                  (before == 0 || share_of(each.first.name, now) >= before + share_of(signature, then) / 2);
+         });
+}
+
+bool may_hide(const std::string& signature, const Counted& then, const Counted& now) {
+  return may_hide(signature, then.generated, now.generated) ||
+         std::ranges::any_of(then.record->tests, [&](const auto& test) {
+           const Facts* const facts = now.facts_of(test.first);
+           return facts != nullptr && may_hide(signature, test.second.facts, *facts);
+         });
+}
+
 /// What the later nights say about a signature that they have not shown.
 struct Absence {
   std::uint64_t runs = 0;  ///< This many could have shown it.
@@ -109,7 +131,8 @@ void weigh(const Example& bug, const std::string& test, std::span<const Counted>
     const std::uint64_t judged = bug.check.empty()               ? facts->runs
                                  : facts->counts.contains(check) ? facts->counts.at(check)
                                                                  : 0;
-    if (i > last) own.since = std::max(own.since, std::min({facts->clean, facts->runs, judged}));
+    if (i > last && !may_hide(bug.signature, nights[last], nights[i]))
+      own.since = std::max(own.since, std::min({facts->clean, facts->runs, judged}));
     if (i <= last && has_come) own.before = std::max(own.before, facts->runs);
   }
   for (const auto& [seed, own] : seeds) {
@@ -123,7 +146,8 @@ void weigh(const Example& bug, const std::string& test, std::span<const Counted>
                              static_cast<double>(all.sightings));
 }
 
-std::string text_of_absence(const Trend& trend, std::span<const Counted> nights, std::size_t last) {
+/// It also sets `may_be_hidden` of the trend.
+std::string text_of_absence(Trend& trend, std::span<const Counted> nights, std::size_t last) {
   constexpr double kUnlikely = 0.05;
   const Record& then = *nights[last].record;
   const Record& now = *nights.back().record;
@@ -139,6 +163,12 @@ std::string text_of_absence(const Trend& trend, std::span<const Counted> nights,
       absence.runs == trend.runs_since ? ""
                                        : fmt::format(", and {} of them could have shown it", absence.runs),
       trend.count, shown_count(trend.runs, "run"));
+  trend.may_be_hidden =
+      absence.chance >= kUnlikely && std::ranges::any_of(nights.subspan(last + 1), [&](const Counted& night) {
+        return may_hide(trend.example.signature, nights[last], night);
+      });
+  if (trend.may_be_hidden)
+    return text + ". It is unknown whether it is gone, since another failure may have hidden it";
   if (absence.runs == 0)
     return text + ". Only a new run of the same description that passes speaks for its absence";
   text += absence.chance < kUnlikely ? ", so it is probably gone" : ", so that may be chance";

@@ -45,6 +45,8 @@ struct Trend {
   std::uint64_t runs = 0;       ///< The nights from the first to the last one had this many.
   std::uint64_t runs_since = 0;
   std::string text = {};
+  bool may_be_hidden =
+      false;  ///< It was not seen, but another failure has ended runs that might have shown it.
 
   /// Returns "new", "seen again" or "not seen".
   std::string_view word() const;

@@ -47,7 +47,8 @@ nlohmann::ordered_json trend_object(const record::Trend& trend) {
           {"last_night", trend.last_night},
           {"runs", trend.runs},
           {"runs_since", trend.runs_since},
-          {"text", trend.text}};
+          {"text", trend.text},
+          {"may_be_hidden", trend.may_be_hidden}};
 }
 
 nlohmann::ordered_json coverage_object(const record::Summary& summary) {
