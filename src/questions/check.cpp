@@ -16,6 +16,7 @@
 #include "results/verdict/change.hpp"
 #include "results/verdict/comparable.hpp"
 #include "results/verdict/doubt.hpp"
+#include "results/verdict/results.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/runs_at_once.hpp"
 
@@ -239,18 +240,6 @@ std::optional<measure::Outcome> measure_sides(runner::Runner& runner, Comparison
   return now;
 }
 
-/// Says which figures of traffic the earlier side lacks. Empty if it has all.
-std::string lacking_traffic(const Comparison& work, const measure::Outcome& now) {
-  std::vector<std::string_view> labels;
-  for (const checks::Figure* figure : checks::figures())
-    if (figure->is_traffic && now.programs && now.programs->tally_of(figure->name) &&
-        !work.before->figures.named.contains(std::string(figure->name)))
-      labels.push_back(figure->label);
-  return labels.empty() ? ""
-                        : fmt::format("not compared, since the baseline lacks them: {}; --update adds them",
-                                      fmt::join(labels, ", "));
-}
-
 /// Why the reads of a server are too coarse to show a change of latency. Empty if they are not.
 std::string coarse_reads(const Scenario& scenario, const measure::Outcome& now) {
   const std::optional<Duration> median = measure::latency(measure::summarize(now), 0.5);
@@ -275,8 +264,9 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
     check.reasons.push_back(outsiders + ", so these runs are not judged; keep other clients away");
     return check;
   }
-  if (std::string lacking = lacking_traffic(work, now); !lacking.empty())
-    check.told.push_back(std::move(lacking));
+  if (const std::vector<std::string> lacking = verdict::lacking_results(before, now); !lacking.empty())
+    check.told.push_back(fmt::format("not compared, since the baseline lacks them: {}; --update adds them",
+                                     fmt::join(lacking, ", ")));
   check.changes = changes_since(before, work.before->keys, check.result, error);
   if (asks_the_same(work.before->keys, work.keys))
     std::ranges::move(verdict::no_longer_judged(before, now), std::back_inserter(check.changes));

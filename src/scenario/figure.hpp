@@ -47,7 +47,7 @@ struct Figure {
   std::string_view title = {};  ///< of a finding; {node} and {version} stand for its own
 
   // Of a figure that is not always 0.
-  std::string_view label = {};     ///< in tables
+  std::string_view label = {};     ///< The heading of its column. Without one, only JSON and changes show it.
   std::string_view in_row = {};    ///< in a row of `try`: what took the time, or one of what is counted
   std::string_view each = {};      ///< what a time is measured after: "kill"
   std::string_view none = {};      ///< why a run may not show it
@@ -55,9 +55,10 @@ struct Figure {
   std::string_view per = {};       ///< the figure that has the time in which a count was taken
   Duration (*precision)(const Scenario& scenario) = nullptr;  ///< by how much a time may be too long
 
-  std::string_view word = {};  ///< an expectation that says alone that it is 0: "converged"
-  bool is_traffic = false;     ///< more of it is not worse if that brings a gain
-  int rank = 0;                ///< a narrow table leaves out the highest rank first; 0: never
+  std::string_view word = {};   ///< an expectation that says alone that it is 0: "converged"
+  bool is_traffic = false;      ///< more of it is not worse if that brings a gain
+  bool grows_with_run = false;  ///< A count of traffic whose time `per` depends on the program.
+  int rank = 0;                 ///< a narrow table leaves out the highest rank first; 0: never
 
   /// No key of a description asks for it. So its default expectation counts only if the run can judge it.
   bool is_optional = false;
@@ -73,9 +74,6 @@ struct Figure {
   std::string expectation() const { return word.empty() ? std::string(name) + " == 0" : std::string(word); }
 
   bool counts_findings() const { return zero == Zero::always || zero == Zero::wished; }
-
-  /// Whether tables show it, and `check` and `compare` compare it. For the others, they have an expectation.
-  bool is_compared() const { return !label.empty(); }
 };
 
 }  // namespace hearsay::scenario

@@ -54,7 +54,8 @@ const std::vector<Kind>& kinds() {
                                           ROW(timed_invariants),
                                           ROW(warning_timed_invariants),
                                           ROW(warning_lasting_invariants),
-                                          ROW(after_load)};
+                                          ROW(after_load),
+                                          ROW(since_fault)};
 #undef ROW
   return table;
 }

@@ -17,13 +17,16 @@
 //   latency     for p50, p90 and p99: the latency, and how many versions committed within it
 //   within      how many versions committed within each time limit of an expectation
 //   expected    for each expectation that is not on a rate: 1 for a run in which it held, else 0
-//   figures     the figures of checks in each run, by name; times are in microseconds
+//   figures     the figures of checks in each run, by name; times are in microseconds, and "-" is not judged
+//   findings    for the signature of each failure and warning: 1 for a run that has it, else 0
+//   slowest     the longest latency of a commit in each run
 //   signatures  in how many runs each crash or the like came
 //   sum         of all these numbers: it detects edits by hand or by a merge
 //
-// A file has schema 6 only if it has programs. Only those have `figures` and `signatures`, and may have 0
-// versions. Schema 5 lacks `signatures`, and so may a block in a file of schema 6. Schemas 3 and
-// 4 measured programs by an earlier method, and schema 4 called that key `members`.
+// A file has schema 7 only if it has programs. Only those have the keys from `figures` to `signatures`, and
+// may have 0 versions. Schema 6 lacks `findings`, `slowest` and many figures, and schema 5 also `signatures`.
+// So may a block in a newer file. Schemas 3 and 4 measured programs by an earlier method, and schema 4 called
+// that key `members`.
 //
 // Schema 2 has the same keys, but an earlier method measured them (measure/method.hpp).
 // first_schema.hpp describes schema 1. A block of an earlier schema stays as it is until it is measured
@@ -44,6 +47,7 @@ inline constexpr std::string_view kSchema = "hearsay/baseline/3";
 inline constexpr std::string_view kSchemaWithMembers = "hearsay/baseline/4";
 inline constexpr std::string_view kSchemaOfPrograms = "hearsay/baseline/5";
 inline constexpr std::string_view kSchemaWithSignatures = "hearsay/baseline/6";
+inline constexpr std::string_view kSchemaWithFindings = "hearsay/baseline/7";
 
 /// Limits on a baseline, so that reading one cannot exhaust memory: runs of a scenario, numbers in the file,
 /// and bytes of the file.

@@ -25,7 +25,8 @@ constexpr std::string_view kSchemas = "hearsay/baseline/";
 /// The number of a schema is that of the method that measured it, up to 3.
 Method method_of(const Object& object) {
   const std::string schema = object.text("schema");
-  if (schema == kSchemaOfPrograms || schema == kSchemaWithSignatures) return Method::present;
+  if (schema == kSchemaOfPrograms || schema == kSchemaWithSignatures || schema == kSchemaWithFindings)
+    return Method::present;
   if (schema == kSchemaWithMembers) return Method::third;
   for (const Method method : {Method::first, Method::second, Method::third})
     if (schema == fmt::format("{}{}", kSchemas, static_cast<int>(method))) return method;
@@ -34,7 +35,7 @@ Method method_of(const Object& object) {
     object.refuse(
         "schema",
         fmt::format("{} is of a newer release of Hearsay; this release reads up to \"{}\"; upgrade Hearsay",
-                    quote(shortened(schema)), kSchemaWithSignatures));
+                    quote(shortened(schema)), kSchemaWithFindings));
   object.refuse("schema", fmt::format("must be \"{}\", not {}; measure again with --update into another file",
                                       kSchema, quote(shortened(schema))));
 }
@@ -44,10 +45,10 @@ class Rows {
  public:
   Rows(std::uint64_t runs, std::uint64_t& left) : runs_(runs), left_(left) {}
 
-  verdict::Figures::Row read(const Object& object, const std::string& key) {
+  verdict::Figures::Row read(const Object& object, const std::string& key, bool may_have_gaps = false) {
     if (runs_ > left_) object.refuse(key, "is one row too many: the baseline holds too many numbers");
     left_ -= runs_;
-    auto found = decoded(object.text(key), runs_);
+    auto found = decoded(object.text(key), runs_, may_have_gaps);
     if (!found)
       object.refuse(key,
                     fmt::format("must be {} numbers, one for each run, such as \"{}*20\"", runs_, runs_));
@@ -80,7 +81,13 @@ void read_rows(const Object& object, Rows rows, verdict::Figures& figures) {
   for (const char* key : {"members", "figures"}) {
     if (!object.has(key)) continue;
     const Object named = object.object(key);
-    for (const std::string& name : named.keys()) figures.named[name] = rows.read(named, name);
+    for (const std::string& name : named.keys()) figures.named[name] = rows.read(named, name, true);
+  }
+  if (object.has("findings")) {
+    const Object findings = object.object("findings");
+    std::map<std::string, verdict::Figures::Row>& all = figures.findings.emplace();
+    for (const std::string& signature : findings.keys()) all[signature] = rows.read(findings, signature);
+    figures.slowest = rows.read(object, "slowest");
   }
   if (!object.has("signatures")) return;
   const Object signatures = object.object("signatures");
@@ -108,10 +115,10 @@ Block read_block(const Object& object, Method method, std::uint64_t& numbers_lef
     object.allow({"schema", "program", "world", "commit", "nodes", "versions", "runs", "seed", "keys", "unit",
                   "first", "fresh"});
   else
-    object.allow({"schema", "program",      "world",   "commit",    "nodes",    "versions",
-                  "runs",   "seed",         "keys",    "committed", "learned",  "reached",
-                  "sent",   "acknowledged", "latency", "within",    "expected", "sum",
-                  "time",   "members",      "figures", "signatures"});
+    object.allow({"schema", "program",      "world",   "commit",     "nodes",    "versions",
+                  "runs",   "seed",         "keys",    "committed",  "learned",  "reached",
+                  "sent",   "acknowledged", "latency", "within",     "expected", "sum",
+                  "time",   "members",      "figures", "signatures", "findings", "slowest"});
   constexpr std::uint64_t kAny = ~std::uint64_t{0};
   Block block{.program = object.text("program"),
               .world = object.text("world"),

@@ -44,28 +44,30 @@ class Line {
 
 }  // namespace
 
-std::string coded(const std::vector<std::uint64_t>& values) {
+std::string coded(const std::vector<std::uint64_t>& values, bool may_have_gaps) {
   std::string line;
   for (auto at = values.begin(); at != values.end();) {
     const auto first = at;
     while (at != values.end() && *at == *first) ++at;
     if (!line.empty()) line += ' ';
     if (at - first > 1) fmt::format_to(std::back_inserter(line), "{}*", at - first);
-    fmt::format_to(std::back_inserter(line), "{}", *first);
+    line += may_have_gaps && *first == verdict::kNotJudged ? "-" : fmt::to_string(*first);
   }
   return line;
 }
 
-std::optional<std::vector<std::uint64_t>> decoded(std::string_view text, std::uint64_t count) {
+std::optional<std::vector<std::uint64_t>> decoded(std::string_view text, std::uint64_t count,
+                                                  bool may_have_gaps) {
   std::vector<std::uint64_t> values;
   values.reserve(count);
   Line line(text);
+  const auto next = [&] { return may_have_gaps && line.take('-') ? verdict::kNotJudged : line.number(); };
   while (!line.at_end()) {
-    std::optional<std::uint64_t> value = line.number();
+    std::optional<std::uint64_t> value = next();
     std::uint64_t times = 1;
     if (value && line.take('*')) {
       times = *value;
-      value = line.number();
+      value = next();
     }
     if (!value || times == 0 || times > count - values.size() || !line.parted()) return {};
     values.insert(values.end(), times, *value);
@@ -97,14 +99,16 @@ std::uint64_t sum_of(const verdict::Figures& figures) {
   const auto add = [&sum](const verdict::Figures::Row& row) {
     sum = std::accumulate(row.begin(), row.end(), sum);
   };
-  for (const verdict::Figures::Row* row :
-       {&figures.committed, &figures.learned, &figures.reached, &figures.sent, &figures.acknowledged})
+  for (const verdict::Figures::Row* row : {&figures.committed, &figures.learned, &figures.reached,
+                                           &figures.sent, &figures.acknowledged, &figures.slowest})
     add(*row);
   for (const auto& [name, pace] : figures.pace)
     add(pace.committed), sum += static_cast<std::uint64_t>(pace.latency);
   for (const auto& [time, row] : figures.within) add(row);
   for (const auto& [that, row] : figures.facts) add(row);
   for (const auto& [name, row] : figures.named) add(row);
+  if (figures.findings)
+    for (const auto& [signature, row] : *figures.findings) add(row);
   if (figures.signatures)
     for (const auto& [signature, runs] : *figures.signatures) sum += runs;
   return sum;

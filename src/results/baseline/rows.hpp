@@ -13,10 +13,12 @@
 namespace hearsay::baseline {
 
 /// Writes the numbers in one line. A number that repeats is written once, with a count: "3*751 748".
-std::string coded(const std::vector<std::uint64_t>& values);
+std::string coded(const std::vector<std::uint64_t>& values, bool may_have_gaps = false);
 
 /// Reads exactly `count` numbers from such a line. Returns nothing if the line has any other form.
-std::optional<std::vector<std::uint64_t>> decoded(std::string_view line, std::uint64_t count);
+/// If it `may_have_gaps`, "-" stands for verdict::kNotJudged.
+std::optional<std::vector<std::uint64_t>> decoded(std::string_view line, std::uint64_t count,
+                                                  bool may_have_gaps = false);
 
 /// Reads a line of schema 1: how many versions in a row committed, how many then did not, and so on. Returns
 /// the commits of each run, or nothing unless the line has exactly `runs` times `versions` versions.

@@ -48,7 +48,12 @@ Json object(const Block& block) {
               {"sum", sum_of(figures)}};
   if (!block.time.empty()) all["time"] = block.time;
   if (!figures.acknowledged.empty()) all["acknowledged"] = coded(figures.acknowledged);
-  for (const auto& [name, row] : figures.named) all["figures"][name] = coded(row);
+  for (const auto& [name, row] : figures.named) all["figures"][name] = coded(row, true);
+  if (figures.findings) {
+    all["slowest"] = coded(figures.slowest);
+    all["findings"] = Json::object();
+    for (const auto& [signature, row] : *figures.findings) all["findings"][signature] = coded(row);
+  }
   if (figures.signatures) all["signatures"] = *figures.signatures;
   return all;
 }
@@ -57,8 +62,9 @@ Json object(const Block& block) {
 std::string_view schema_of(const Baseline& baseline) {
   std::string_view schema = kSchema;
   for (const auto& [name, block] : baseline) {
-    if (block.figures.signatures) return kSchemaWithSignatures;
-    if (block.earlier.empty() && !block.time.empty()) schema = kSchemaOfPrograms;
+    if (block.figures.findings) return kSchemaWithFindings;
+    if (block.figures.signatures) schema = kSchemaWithSignatures;
+    if (block.earlier.empty() && !block.time.empty() && schema == kSchema) schema = kSchemaOfPrograms;
   }
   return schema;
 }

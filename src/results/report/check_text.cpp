@@ -94,6 +94,7 @@ std::vector<std::pair<std::string, std::string>> to_see(const Checks& checks) {
 std::string shown_value(const Change& change, double value) {
   switch (change.of) {
     case Change::Of::share:
+    case Change::Of::finding:
       return rounded_share(value);
     case Change::Of::latency:
       return value >= static_cast<double>(kNever) ? "lost" : rounded_duration(static_cast<Duration>(value));
@@ -113,8 +114,10 @@ std::string shown_value(const Change& change, double value) {
 const Change* most_telling(const std::vector<Change>& changes) {
   // A run that crashes, or breaks an expectation, says more than a slow one.
   const auto weight = [](const Change& each) {
-    return std::tuple(each.worse, each.unsure, each.of == Change::Of::signature,
-                      each.of == Change::Of::share || each.of == Change::Of::expectation, each.is_outsized);
+    return std::tuple(
+        each.worse, each.unsure, each.of == Change::Of::signature,
+        each.of == Change::Of::share || each.of == Change::Of::finding || each.of == Change::Of::expectation,
+        each.is_outsized);
   };
   const auto most = std::ranges::max_element(changes, {}, weight);
   return most != changes.end() && (most->worse || most->unsure) ? &*most : nullptr;
@@ -128,12 +131,13 @@ std::string worst_runs(const Change& change) {
 }
 
 std::string name(const Change& change) {
+  if (change.of == Change::Of::finding) return "runs with " + change.subject;
   if (change.subject == "commit_rate") return "commit rate";
   if (change.subject == "coverage") return "nodes reached";
   if (change.of == Change::Of::messages) return "messages a run";
-  if (const checks::Figure* figure = checks::figure_named(change.subject);
-      figure != nullptr && figure->is_compared())
-    return std::string(figure->label) + (change.of == Change::Of::count ? " a run" : "");
+  if (const checks::Figure* figure = checks::figure_named(change.subject); figure != nullptr)
+    return std::string(figure->label.empty() ? figure->name : figure->label) +
+           (change.of == Change::Of::count ? " a run" : "");
   if (change.of == Change::Of::latency)
     return change.subject.substr(change.subject.find('.') + 1) + " latency";
   return change.subject;

@@ -93,7 +93,7 @@ std::vector<const checks::Figure*> figures_in(const Comparison& comparison) {
   std::vector<const checks::Figure*> all = checks::figures();
   std::erase_if(all, [&](const checks::Figure* figure) {
     const auto has_it = [figure](const Row& row) { return tally_of(*figure, row).has_value(); };
-    return !figure->is_compared() || std::ranges::none_of(comparison.rows, has_it);
+    return figure->label.empty() || std::ranges::none_of(comparison.rows, has_it);
   });
   return all;
 }

@@ -207,7 +207,7 @@ void add_checks(const measure::Programs& programs, const scenario::Scenario& sce
                "asked the node"});
   for (const checks::Figure* figure : checks::figures()) {
     const std::optional<measure::Tally> tally = programs.tally_of(figure->name);
-    if (!figure->is_compared() || !tally) continue;
+    if (figure->label.empty() || !tally) continue;
     std::string text = figure->unit == checks::Figure::Unit::time
                            ? times(*figure, *tally, scenario)
                            : fmt::to_string(checks::value_of(*figure, *tally));

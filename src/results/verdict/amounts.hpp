@@ -25,8 +25,12 @@ double by_factor(double before, double now, double factor);
 double at_least_small(scenario::Figure::Unit unit, double amount);
 
 /// Whether the mean or the worst run is more than `factor` times greater now. If the earlier runs differed by
-/// more than that, the worst run must also stand out by more.
+/// more than that, the worst run must also stand out by more, unless the tail is outsized.
 bool is_outsized(scenario::Figure::Unit unit, const Figures::Row& before, const Figures::Row& now,
                  double factor);
+
+/// Whether several runs are more than `factor` times greater than the worst earlier one.
+bool has_outsized_tail(scenario::Figure::Unit unit, const Figures::Row& before, const Figures::Row& now,
+                       double factor);
 
 }  // namespace hearsay::verdict

@@ -15,6 +15,7 @@
 #include "results/verdict/demand.hpp"
 #include "results/verdict/differences.hpp"
 #include "results/verdict/doubt.hpp"
+#include "results/verdict/results.hpp"
 #include "results/verdict/signatures.hpp"
 #include "results/verdict/verdict.hpp"
 
@@ -74,24 +75,6 @@ Row sent_by_run(const measure::Outcome& outcome) {
   return row;
 }
 
-/// A time that no run has is left out. A figure that an expectation is about shows here that all runs judged
-/// it.
-void add_named(const scenario::Scenario& scenario, const measure::Programs& programs, Figures& figures) {
-  for (const checks::Figure* figure : checks::figures()) {
-    const bool is_expected =
-        figure->counts_findings() && scenario::expectation_on(figure->name, scenario) != nullptr;
-    if ((!figure->is_compared() && !is_expected) || !programs.tally_of(figure->name)) continue;
-    Row row;
-    for (const measure::Tallies& run : programs.figures)
-      row.push_back(static_cast<std::uint64_t>(checks::value_of(*figure, run.find(figure->name)->second)));
-    if (figure->unit == checks::Figure::Unit::count || std::ranges::max(row) > 0)
-      figures.named.emplace(figure->name, std::move(row));
-    if (const auto per = programs.tally_of(figure->per); per && figure->is_traffic)
-      figures.named[std::string(figure->per)].assign(programs.figures.size(),
-                                                     static_cast<std::uint64_t>(per->greatest));
-  }
-}
-
 /// `held`: the least verdict that counts as an expectation that holds.
 Figures all_but_pace(const scenario::Scenario& scenario, const measure::Outcome& outcome,
                      Verdict held = Verdict::pass) {
@@ -104,7 +87,7 @@ Figures all_but_pace(const scenario::Scenario& scenario, const measure::Outcome&
   figures.learned = count_by_run(outcome, [](const auto& version) { return version.learnings; });
   figures.sent = sent_by_run(outcome);
   if (outcome.programs) figures.acknowledged = count_by_run(outcome, [](const auto&) { return 1; });
-  if (outcome.programs) add_named(scenario, *outcome.programs, figures);
+  add_results(outcome, figures);
   for (const Duration bound : judged_bounds(scenario))
     figures.within[bound] = committed_by(scenario, outcome, bound);
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
@@ -147,6 +130,7 @@ bool is_never_judged(const checks::Figure& figure, const measure::Outcome& outco
 /// hide a gain in latency on both sides alike.
 void weigh_doubt(std::vector<Change>& all, const std::vector<Change>& best, const std::vector<Change>& worst,
                  const measure::Outcome& now) {
+  HEARSAY_CHECK(best.size() == all.size() && worst.size() == all.size(), "doubt changes no subject");
   for (std::size_t i = 0; i < all.size(); ++i) {
     if (all[i].is_traffic && !now.lag) continue;
     all[i].runs = best[i].unsure ? best[i].runs : 0;
@@ -202,7 +186,7 @@ std::vector<Change> changes(const Figures& before, const scenario::Scenario& sce
           scenario.expectations[i].condition.figure->counts_findings() &&
           is_never_judged(*scenario.expectations[i].condition.figure, now))
         after.facts.erase(text_of(scenario.expectations[i].that, scenario.expectations[i].during));
-    return compare_figures(before, after, error, judge_messages, scenario::never_rests(scenario));
+    return compare_figures(before, after, error, judge_messages, scenario);
   };
   std::vector<Change> all = compare(now, Verdict::pass);
   if (in_doubt(now))
@@ -218,7 +202,7 @@ std::vector<Change> no_longer_judged(const Figures& before, const measure::Outco
   std::vector<Change> all;
   for (const auto& [name, row] : before.named)
     if (const checks::Figure* figure = checks::figure_named(name);
-        figure != nullptr && is_never_judged(*figure, now))
+        figure != nullptr && std::ranges::count(row, kNotJudged) == 0 && is_never_judged(*figure, now))
       all.push_back({.subject = name, .of = Change::Of::unjudged, .worse = true, .seeds = {now.seed}});
   return all;
 }

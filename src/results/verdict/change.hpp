@@ -8,12 +8,13 @@
 // unless they bring a gain that is itself significant and large enough to matter. A difference that matters
 // but is not significant is `unsure`: then nobody can say that nothing got worse.
 //
-// Of the figures of checks, 10 % matter. Servers send as long as a run lasts. So their messages are not
-// judged, but the figures that count their traffic for a fixed time.
+// All results of programs are compared: see results.hpp. Of the figures of checks, 10 % matter. Servers send
+// as long as a run lasts. So their messages are not judged, but the figures that count their traffic.
 //
 // Sizes count, too. A mean or a tail that is several times worse is at least `unsure`, however few runs cause
 // it. A gain excuses only so much traffic. A crash or the like that is new is worse at once.
 
+#include <limits>
 #include <map>
 #include <optional>
 #include <string>
@@ -28,6 +29,9 @@ namespace hearsay::verdict {
 
 /// The probability that a command finds a change for the worse although nothing changed.
 inline constexpr double kFalseAlarm = 1.0 / 10'000;
+
+/// The value of a figure in a run that has not judged it.
+inline constexpr std::uint64_t kNotJudged = std::numeric_limits<std::uint64_t>::max();
 
 /// The figures of a scenario, run by run. An empty row is not known, and is not compared.
 struct Figures {
@@ -53,14 +57,17 @@ struct Figures {
   std::map<Duration, Row> within = {};    ///< versions committed by the times that expectations judge
   std::map<std::string, Row> facts = {};  ///< by `text_of` the expectation: 1 if it held
 
-  /// The figures of checks that are compared, by name. A time is in microseconds, 0 if the run has none, and
-  /// kNever for never.
+  /// The figures of checks, by name. A time is in microseconds, or kNever. A run may have kNotJudged.
   std::map<std::string, Row> named = {};
 
   /// In how many runs each crash, hang, detector's report, forbidden line and assertion came, by signature.
   /// Models have none, and earlier releases did not keep them.
   std::optional<std::map<std::string, std::uint64_t>> signatures = {};
 
+  /// For the signature of each failure and warning: 1 for each run that has it. Models and baselines before
+  /// schema 7 lack this.
+  std::optional<std::map<std::string, Row>> findings = {};
+  Row slowest = {};         ///< The longest latency of a commit. It comes with `findings`.
   bool paired = true;       ///< a seed gives the same faults and choices today as it did for these runs
   bool has_commits = true;  ///< `committed` means the same today
 
@@ -81,6 +88,7 @@ struct Change {
     expectation,  ///< a new expectation that does not hold; `before` and `now` are unused
     unjudged,     ///< a figure that was judged, and no longer is; the same
     signature,    ///< It is a crash or the like that no run had before. `now` counts its runs.
+    finding,      ///< The share of the runs that have a signature.
   };
 
   std::string subject;  ///< as expectations call it: "commit_rate", "commit_latency.p99", "messages.sent",
@@ -114,7 +122,7 @@ bool same_expectation(const std::string& one, const std::string& other);
 /// The least number of runs that can show any change.
 std::uint64_t least_runs(double error);
 
-/// How many comparisons `changes` makes with these figures.
+/// Among how many comparisons with these figures the error must be split. All findings share one part.
 std::size_t count_changes(const Figures& before);
 
 /// Compares an outcome with `before`. If nothing changed, each comparison is `worse` with probability at most

@@ -10,6 +10,7 @@
 #include "results/verdict/amounts.hpp"
 #include "results/verdict/differences.hpp"
 #include "results/verdict/gain.hpp"
+#include "results/verdict/results.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -23,8 +24,16 @@ constexpr double kUnsure = 100;  // `unsure` may be this many times as likely as
 // An outsized amount gets a second test, whose chance of a false alarm is this share of that of the first.
 constexpr double kErrorOfSizes = 0.05;
 
-bool is_compared(const std::string& figure) {
-  return checks::figure_named(figure) != nullptr && checks::figure_named(figure)->is_compared();
+/// Whether a baseline keeps a part of the error for this figure alone. The others are mostly 0, and share one
+/// part.
+bool has_own_error(const checks::Figure& figure) {
+  return figure.is_traffic || figure.unit == Unit::time || !figure.per.empty();
+}
+
+/// Whether a failure has become several times as frequent, and is too frequent for chance.
+bool is_far_more_frequent(double runs_now, double share_before, double share_now) {
+  constexpr double kLeastFailing = 8;
+  return runs_now >= kLeastFailing && share_now > kSeveralTimes * share_before + kShareThatMatters;
 }
 
 class Comparing {
@@ -43,10 +52,9 @@ class Comparing {
       return static_cast<double>(now[run]) / most_now - static_cast<double>(before[run]) / most_before;
     });
     // A row of single facts counts the runs that held. So it is outsized if several times as many fail now.
-    constexpr double kLeastFailing = 8;
-    const auto failing = [](const Row& row) { return static_cast<double>(row.size()) - sum_of_runs(row); };
-    if (most_now == 1 && most_before == 1 && failing(now) >= kLeastFailing &&
-        1 - change.now > kSeveralTimes * (1 - change.before) + kShareThatMatters)
+    if (most_now == 1 && most_before == 1 &&
+        is_far_more_frequent(static_cast<double>(now.size()) - sum_of_runs(now), 1 - change.before,
+                             1 - change.now))
       mark_outsized(differences, error_);
   }
 
@@ -72,36 +80,97 @@ class Comparing {
 
   void messages(bool judge) {
     amount({.subject = "messages.sent", .of = Change::Of::messages, .is_traffic = true}, Unit::count,
-           before_.sent, now_.sent, kMessagesThatMatter, judge);
+           pairs_of(before_.sent, now_.sent), kMessagesThatMatter, judge);
     if (!judge) all_.back().fell = all_.back().rose = 0;
   }
 
-  /// Compares a figure of a check. Traffic counts only if `judges_traffic`.
-  void of_check(const checks::Figure& figure, const Row& before, const Row& now, bool judges_traffic) {
-    amount({.subject = std::string(figure.name),
-            .of = figure.unit == Unit::count ? Change::Of::count : Change::Of::wait,
-            .is_traffic = figure.is_traffic},
-           figure.unit, before, now, kLatencyThatMatters,
-           !figure.is_traffic || (judges_traffic && has_same_time(figure)));
+  /// Compares all figures of checks, and all signatures. Traffic counts only if `judges_traffic`.
+  void results(const scenario::Scenario& scenario, bool judges_traffic) {
+    std::vector<std::pair<const checks::Figure*, Pairs>> rare;
+    for (const checks::Figure* figure : checks::figures())
+      if (Pairs pairs = pairs_of(*figure, before_, now_); has_own_error(*figure) && !pairs.runs.empty())
+        of_check(*figure, pairs, judges_traffic);
+      else if (pairs.has_any_above_zero() && before_.paired)
+        rare.emplace_back(figure, std::move(pairs));
+    if (const Pairs pairs = pairs_of(before_.slowest, now_.slowest); now_.versions > 0 && !pairs.runs.empty())
+      slowest_commit(pairs);
+
+    const std::map<std::string, Pairs> signatures = pairs_by_signature(before_, now_);
+    const double whole = error_;
+    error_ /= static_cast<double>(std::max<std::size_t>(rare.size() + signatures.size(), 1));
+    for (const auto& [figure, pairs] : rare) {
+      of_check(*figure, pairs, false);
+      if (figure->counts_findings() && scenario::expectation_on(figure->name, scenario) == nullptr)
+        doubt_if_new(pairs);
+    }
+    for (const auto& [signature, pairs] : signatures) finding(signature, pairs);
+    error_ = whole;
   }
 
   std::vector<Change> all() && { return std::move(all_); }
 
  private:
+  void of_check(const checks::Figure& figure, const Pairs& pairs, bool judges_traffic) {
+    amount({.subject = std::string(figure.name),
+            .of = figure.unit == Unit::time ? Change::Of::wait : Change::Of::count,
+            .is_traffic = figure.is_traffic},
+           figure.unit, pairs, kLatencyThatMatters,
+           !figure.is_traffic || (judges_traffic && (figure.grows_with_run || has_same_time(figure))));
+  }
+
+  /// A check that held in every run, and is broken in some now, is no pass.
+  void doubt_if_new(const Pairs& pairs) {
+    Change& change = all_.back();
+    if (change.worse || change.unsure || std::ranges::max(pairs.before) > 0) return;
+    change.unsure = true;
+    change.runs = 2 * least_runs(error_) * runs_ / change.fell;
+  }
+
+  void finding(const std::string& signature, const Pairs& pairs) {
+    const auto share_in = [&](const Figures& side) {
+      return side.findings && side.findings->contains(signature) ? mean_of_runs(side.findings->at(signature))
+                                                                 : 0;
+    };
+    const Differences differences = add(
+        {.subject = signature, .of = Change::Of::finding, .before = share_in(before_), .now = share_in(now_)},
+        [&](std::size_t run) {
+          return static_cast<double>(pairs.before[run]) - static_cast<double>(pairs.now[run]);
+        });
+    all_.back().interval.reset();
+    if (is_far_more_frequent(sum_of_runs(pairs.now), mean_of_runs(pairs.before), mean_of_runs(pairs.now)))
+      mark_outsized(differences, error_);
+  }
+
+  /// A few slow commits move no quantile. Only their size counts.
+  void slowest_commit(const Pairs& pairs) {
+    amount({.subject = "commit_latency.max", .of = Change::Of::latency}, Unit::time, pairs, kSeveralTimes,
+           false);
+    all_.back().before = static_cast<double>(std::ranges::max(pairs.before));
+    all_.back().now = static_cast<double>(std::ranges::max(pairs.now));
+    // A version that was lost before may now arrive late.
+    if (mean_of_runs(now_.committed) <= mean_of_runs(before_.committed) &&
+        has_outsized_tail(Unit::time, pairs.before, pairs.now, kSeveralTimes))
+      weigh_sizes(Unit::time, pairs, kSeveralTimes);
+  }
+
   /// Counts the runs in which an amount has grown by more than `matters`, or by more than a gain excuses.
-  void amount(Change change, Unit unit, const Row& before, const Row& now, double matters, bool is_judged) {
+  void amount(Change change, Unit unit, const Pairs& pairs, double matters, bool is_judged) {
+    const Row& before = pairs.before;
+    const Row& now = pairs.now;
     change.before = typical(unit, before);
     change.now = typical(unit, now);
     const std::optional<double> growth = change.is_traffic ? excused_growth(before_, now_) : std::nullopt;
     const auto excused = [&](double was) {
       return growth ? *growth * at_least_small(unit, was) / matters : was;
     };
-    add(change, [&](std::size_t run) {
-      return by_factor(excused(static_cast<double>(before[run])), static_cast<double>(now[run]), matters);
-    });
+    std::vector<double> signs(runs_);
     std::vector<double> losses(runs_);
-    for (std::size_t run = 0; run < runs_; ++run)
-      losses[run] = now[run] > before[run] ? static_cast<double>(now[run]) : 0;
+    for (std::size_t i = 0; i < pairs.runs.size(); ++i) {
+      signs[pairs.runs[i]] =
+          by_factor(excused(static_cast<double>(before[i])), static_cast<double>(now[i]), matters);
+      losses[pairs.runs[i]] = now[i] > before[i] ? static_cast<double>(now[i]) : 0;
+    }
+    add(change, [&](std::size_t run) { return signs[run]; });
     all_.back().seeds = Change::worst_seeds(now_.seed, losses);
     all_.back().interval.reset();
     const auto nevers = [](const Row& row) {
@@ -109,12 +178,22 @@ class Comparing {
     };
     if (!is_judged || (change.now <= matters * excused(change.before) && nevers(now) <= nevers(before)))
       acquit();
-    if (is_judged) weigh_sizes(unit, before, now, growth.value_or(kSeveralTimes));
+    if (is_judged) weigh_sizes(unit, pairs, growth.value_or(kSeveralTimes));
   }
 
   /// If the last amount is outsized, this tests the pairs of runs that differ as much, by their sizes.
-  void weigh_sizes(Unit unit, const Row& before, const Row& now, double factor) {
-    if (!is_outsized(unit, before, now, factor)) return;
+  /// A time that never ends is a finding of its own. Here it would hide all other sizes.
+  void weigh_sizes(Unit unit, const Pairs& pairs, double factor) {
+    Row before(runs_);
+    Row now(runs_);
+    Row finite_before;
+    Row finite_now;
+    for (std::size_t i = 0; i < pairs.runs.size(); ++i)
+      if (std::max(pairs.before[i], pairs.now[i]) < static_cast<std::uint64_t>(kNever)) {
+        before[i] = finite_before.emplace_back(pairs.before[i]);
+        now[i] = finite_now.emplace_back(pairs.now[i]);
+      }
+    if (finite_now.empty() || !is_outsized(unit, finite_before, finite_now, factor)) return;
     Differences differences;
     for (std::size_t run = 0; run < runs_; ++run) {
       const auto was = static_cast<double>(before[run]);
@@ -172,7 +251,7 @@ class Comparing {
     const auto before = before_.named.find(std::string(figure.per));
     const auto now = now_.named.find(std::string(figure.per));
     return before == before_.named.end() || now == now_.named.end() ||
-           before->second.front() == now->second.front();
+           std::ranges::min(before->second) == std::ranges::min(now->second);
   }
 
   const Figures& before_;
@@ -186,14 +265,17 @@ class Comparing {
 
 std::size_t count_changes(const Figures& before) {
   std::size_t count = before.pace.size() + before.within.size() + before.facts.size();
-  for (const auto& [name, row] : before.named) count += is_compared(name) ? 1 : 0;
-  for (const Row* row : {&before.committed, &before.reached, &before.acknowledged, &before.sent})
+  for (const checks::Figure* figure : checks::figures())
+    if (has_own_error(*figure) && before.named.contains(std::string(figure->name))) ++count;
+  if (!before.named.empty() || before.findings) ++count;
+  for (const Row* row :
+       {&before.committed, &before.reached, &before.acknowledged, &before.sent, &before.slowest})
     if (!row->empty()) ++count;
   return count;
 }
 
 std::vector<Change> compare_figures(const Figures& before, const Figures& now, double error,
-                                    bool judges_traffic, bool of_servers) {
+                                    bool judges_traffic, const scenario::Scenario& scenario) {
   Comparing comparing(before, now, error);
   judges_traffic &= before.nodes == now.nodes && before.versions == now.versions;
   const auto versions_before = static_cast<double>(before.versions);
@@ -208,9 +290,7 @@ std::vector<Change> compare_figures(const Figures& before, const Figures& now, d
     comparing.share("acknowledged", before.acknowledged, now.acknowledged, versions_before, versions_now);
   for (const auto& [name, pace] : before.pace)
     if (has_versions) comparing.latency(name, pace, now.pace.at(name));
-  for (const auto& [name, row] : before.named)
-    if (const auto found = now.named.find(name); found != now.named.end() && is_compared(name))
-      comparing.of_check(*checks::figure_named(name), row, found->second, judges_traffic);
+  comparing.results(scenario, judges_traffic);
   for (const auto& [time, row] : before.within)
     if (const auto found = now.within.find(time); has_versions && found != now.within.end())
       comparing.share(fmt::format("commit_rate(within = \"{}\")", format_duration(time)), row, found->second,
@@ -218,7 +298,7 @@ std::vector<Change> compare_figures(const Figures& before, const Figures& now, d
   for (const auto& [that, row] : before.facts)
     for (const auto& [today, held] : now.facts)
       if (same_expectation(that, today)) comparing.share(that, row, held, 1, 1);
-  if (!before.sent.empty()) comparing.messages(judges_traffic && !of_servers);
+  if (!before.sent.empty()) comparing.messages(judges_traffic && !scenario::never_rests(scenario));
   return std::move(comparing).all();
 }
 

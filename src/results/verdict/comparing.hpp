@@ -15,6 +15,6 @@ inline constexpr std::pair<const char*, double> kPace[] = {{"p50", 0.5}, {"p90",
 
 /// Returns each comparison. See `changes` for `error`.
 std::vector<Change> compare_figures(const Figures& before, const Figures& now, double error,
-                                    bool judges_traffic, bool of_servers);
+                                    bool judges_traffic, const scenario::Scenario& scenario);
 
 }  // namespace hearsay::verdict

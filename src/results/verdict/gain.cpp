@@ -6,6 +6,7 @@
 #include "results/verdict/amounts.hpp"
 #include "results/verdict/comparing.hpp"
 #include "results/verdict/differences.hpp"
+#include "results/verdict/results.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -32,20 +33,17 @@ class Gains {
 
   /// Adds a figure of a check that is no traffic, if it has fallen by a tenth.
   void add_fall(const checks::Figure& figure) {
-    const auto before = before_.named.find(std::string(figure.name));
-    const auto now = now_.named.find(std::string(figure.name));
-    if (figure.is_traffic || !figure.is_compared() || before == before_.named.end() ||
-        now == now_.named.end())
-      return;
+    const Pairs pairs = pairs_of(figure, before_, now_);
+    if (figure.is_traffic || pairs.runs.empty()) return;
     Differences differences;
-    for (std::size_t run = 0; run < runs_; ++run)
-      differences.add(by_factor(static_cast<double>(before->second[run]),
-                                static_cast<double>(now->second[run]), kLatencyThatMatters));
+    for (std::size_t i = 0; i < pairs.runs.size(); ++i)
+      differences.add(by_factor(static_cast<double>(pairs.before[i]), static_cast<double>(pairs.now[i]),
+                                kLatencyThatMatters));
     const std::optional<Interval> interval = differences.interval();
-    const double was = typical(figure.unit, before->second);
-    const double is = typical(figure.unit, now->second);
+    const double was = typical(figure.unit, pairs.before);
+    const double is = typical(figure.unit, pairs.now);
     if (interval && interval->low > 0 && was > kLatencyThatMatters * is)
-      add(was, figure.unit == checks::Figure::Unit::count ? std::max(is, 1.0) : is);
+      add(was, figure.unit == checks::Figure::Unit::time ? is : std::max(is, 1.0));
   }
 
   /// Adds a quantile if clearly more than its share of the versions now commits a tenth sooner than that

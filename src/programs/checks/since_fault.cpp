@@ -1,0 +1,72 @@
+// Counts what servers send from the first fault to the end of the run. A storm as a partition heals lies
+// outside of the fixed times in which the other checks count.
+
+#include <algorithm>
+
+#include "programs/checks/kinds.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kPacketsSinceFault = "packets_since_fault";
+constexpr std::string_view kBytesSinceFault = "bytes_since_fault";
+constexpr std::string_view kTimeSinceFault = "time_since_fault";
+
+class TrafficSinceFault final : public Check {
+ public:
+  explicit TrafficSinceFault(const Context& context) : history_(context.history) {
+    for (const scenario::Fault& fault : context.scenario.faults) begin_ = std::min(begin_, fault.window.at);
+    if (begin_ == kNever) begin_ = 0;
+  }
+
+  /// The phases after the end have a load that depends on what the checks have found.
+  void observe(const history::Record& record) override {
+    if (!history_.has_begun() || history_.phase().phase > history::Phase::end) return;
+    if (const auto* step = std::get_if<history::Step>(&record)) end_ = step->at;
+    const auto* message = std::get_if<history::Message>(&record);
+    if (message == nullptr || message->what != history::Message::What::sent || message->at < begin_) return;
+    ++packets_;
+    bytes_ += static_cast<std::int64_t>(message->bytes);
+  }
+
+  void finish(measure::Programs& found) const override {
+    if (history_.phase().phase < history::Phase::end || end_ <= begin_) return;
+    found.measure(kPacketsSinceFault).add(packets_);
+    found.measure(kBytesSinceFault).add(bytes_);
+    found.measure(kTimeSinceFault).add(end_ - begin_);
+  }
+
+ private:
+  const history::History& history_;
+  Tick begin_ = kNever;
+  Tick end_ = 0;
+  std::int64_t packets_ = 0;
+  std::int64_t bytes_ = 0;
+};
+
+Figure figure_since_fault(std::string_view name, std::string_view meaning) {
+  return {.name = name,
+          .meaning = meaning,
+          .total = Figure::Total::mean,
+          .zero = Figure::Zero::never,
+          .per = kTimeSinceFault,
+          .is_traffic = true,
+          .grows_with_run = true};
+}
+
+}  // namespace
+
+Kind since_fault() {
+  return {
+      .name = "since_fault",
+      .figures =
+          {figure_since_fault(kPacketsSinceFault,
+                              "the packets that servers send from the first fault to the end of the run"),
+           figure_since_fault(kBytesSinceFault, "the bytes of these packets, without headers"),
+           {.name = kTimeSinceFault, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
+      .applies = scenario::never_rests,
+      .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
+      .make = make<TrafficSinceFault>};
+}
+
+}  // namespace hearsay::checks
