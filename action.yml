@@ -41,6 +41,9 @@ runs:
         code=0
         # The options go first, since `try` gives all words after a program to that program.
         rm --force hearsay.xml hearsay.json # of an earlier step
+        if [[ ${arguments[0]} == run && " ${arguments[*]}" != *" --keep"* ]]; then
+          arguments=(run --keep hearsay-logs "${arguments[@]:1}")
+        fi
         "$GITHUB_ACTION_PATH/tools/ci" .hearsay "${arguments[0]}" --junit hearsay.xml --json hearsay.json \
           --markdown "$GITHUB_STEP_SUMMARY" "${arguments[@]:1}" || code=$?
         [[ $code == 2 && $INCONCLUSIVE == pass ]] || exit $code
@@ -53,5 +56,6 @@ runs:
           hearsay.xml
           hearsay.json
           hearsay-failure
+          hearsay-logs
         include-hidden-files: true
         if-no-files-found: ignore

@@ -18,11 +18,12 @@ hearsay:
     - git -C "$source" fetch --quiet --depth 1 "$HEARSAY_SOURCE" "$HEARSAY_VERSION"
     - git -C "$source" checkout --quiet FETCH_HEAD
     - eval "arguments=($HEARSAY_ARGUMENTS)" || exit 64
+    - if [[ ${arguments[0]} == run && " ${arguments[*]}" != *" --keep"* ]]; then arguments=(run --keep hearsay-logs "${arguments[@]:1}"); fi
     # Without "exit", the runner may report any code as 1. Inconclusive becomes 75, because make and others fail with 2.
     - bash "$source/tools/ci" .hearsay "${arguments[0]}" --junit hearsay.xml --json hearsay.json "${arguments[@]:1}" || exit $(($?==2?75:$?))
   artifacts:
     when: always
-    paths: [hearsay.xml, hearsay.json, hearsay-failure]
+    paths: [hearsay.xml, hearsay.json, hearsay-failure, hearsay-logs]
     reports:
       junit: hearsay.xml
   allow_failure:

@@ -12,6 +12,7 @@
 #include "programs/checks/kinds.hpp"
 #include "questions/evidence.hpp"
 #include "results/report/markdown.hpp"
+#include "results/report/masking.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
@@ -167,20 +168,13 @@ class BugReport {
 
 std::string report_on(const report::Result& result, const verdict::Failure& failure, const Examined& examined,
                       const std::string& hearsay) {
-  std::vector<std::string> spellings;
-  for (const std::string& secret : scenario::secrets_of(result.scenario)) {
-    const std::string in_json = scenario::toml_string(secret);
-    const std::string for_shell = shell_word(secret);
-    if (for_shell != secret) spellings.push_back(for_shell.substr(1, for_shell.size() - 2));
-    spellings.insert(spellings.end(), {secret, markdown_text(secret), in_json.substr(1, in_json.size() - 2)});
-  }
   const std::string whole = BugReport(result, failure, examined).text(hearsay);
-  const std::string masked = scenario::without_secrets(whole, spellings);
-  return masked == whole
-             ? whole
-             : masked +
-                   "\nThis report and the page show `***` for what looks like a secret. The scenario, the "
-                   "logs, the packets and the other files of this folder may still have it.\n";
+  const std::string masked = report::masked(whole, scenario::secrets_of(result.scenario));
+  return masked == whole ? whole
+                         : masked +
+                               "\nThis report and the page show `***` for what looks like a secret. The "
+                               "logs, the packets and the history may still have it. So may the scenario, if "
+                               "the description spells it out.\n";
 }
 
 }  // namespace hearsay::questions

@@ -2,14 +2,17 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <exception>
 #include <utility>
 #include <vector>
 
+#include "programs/checks/kinds.hpp"
 #include "results/verdict/failure.hpp"
 #include "runner/progress.hpp"
 #include "scenario/difference.hpp"
 #include "scenario/groups.hpp"
+#include "scenario/secrets.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/written.hpp"
 #include "search/nearby.hpp"
@@ -29,20 +32,69 @@ void overrule_scenario_of(const search::TestCase& description, search::TestCase&
     if (is_inherited("run", key)) test.set_text("run", key, none);
 }
 
+bool is_on_findings(const scenario::Expectation& each) {
+  return each.condition.metric == scenario::Metric::signature ||
+         (each.condition.figure != nullptr && each.condition.figure->counts_findings());
+}
+
+/// The minimizer has dropped what the description demands beyond the defaults.
+void add_demands_of(const scenario::Scenario& description, const GuardedBug& bug, search::TestCase& test) {
+  for (const scenario::Expectation& each : description.expectations)
+    if (const checks::Figure* const figure = each.condition.figure;
+        figure != nullptr && figure->zero == checks::Figure::Zero::wished &&
+        std::ranges::count(bug.judged, figure) > 0 &&
+        std::ranges::none_of(test.expectations,
+                             [&](const auto& own) { return own.condition.figure == figure; }))
+      test.expectations.push_back(each);
+}
+
+void guard(const GuardedBug& bug, const scenario::Scenario& failure, search::TestCase& test) {
+  constexpr Duration kPatienceOfTry = 5 * kMinute;
+  for (scenario::Expectation& each : test.expectations)
+    if (each.that == bug.signature) each.severity = scenario::Severity::fail;
+  if (!bug.signature.empty() && !scenario::is_regression_test(failure))
+    test.expectations.push_back(scenario::expectation_of_absence(
+        scenario::without_secrets(bug.signature, scenario::secrets_of(failure))));
+  test.budget.reset();
+  // A fixed program may need longer to recover from the longer faults.
+  if (failure.programs.server && bug.shown && bug.shown->finding.ending)
+    test.quiet = std::max(test.quiet.value_or(0), kPatienceOfTry);
+}
+
 }  // namespace
 
-std::string regression_test(const scenario::Scenario& failure, const scenario::Scenario* description,
-                            std::uint32_t runs) {
-  const search::TestCase exact = search::TestCase::of(failure);
+GuardedBug guarded_bug(const scenario::Scenario& failure, const measure::Outcome& run,
+                       const std::string& signature, const scenario::Scenario* original) {
+  GuardedBug bug = {signature, verdict::failure_with(signature, failure, run)};
+  if (const std::vector<verdict::Failure> bugs = verdict::bugs_of(failure, run);
+      !bug.shown && !bugs.empty() && (signature.empty() || bugs.front().is_new()))
+    bug.shown = bugs.front();
+  if (bug.shown) bug.signature = bug.shown->signature();
+  for (const checks::Figure* figure : checks::figures())
+    if (run.programs && run.programs->tally_of(figure->name)) bug.judged.push_back(figure);
+  bug.longest_fault = failure.programs.server ? kMinute : kSecond;
+  for (const search::Step& step : search::TestCase::of(original != nullptr ? *original : failure).steps)
+    bug.longest_fault = std::max(bug.longest_fault, step.length().value_or(0));
+  return bug;
+}
+
+std::string regression_test(const scenario::Scenario& failure, const GuardedBug& bug,
+                            const scenario::Scenario* description, std::uint32_t runs) {
+  search::TestCase exact = search::TestCase::of(failure);
+  guard(bug, failure, exact);
+  if (description != nullptr) add_demands_of(*description, bug, exact);
   search::TestCase test = {.rest = scenario::parse_toml(exact.toml(), failure.file)};
   test.erase("", "name").set("run", "repeat", std::int64_t{runs});
-  if (!exact.steps.empty())
-    test.set("", "fault", search::steps_with_nearby_times(exact))
-        .set("run", "exact_seed", static_cast<std::int64_t>(exact.seed));
+  test.set("run", "exact_seed", static_cast<std::int64_t>(exact.seed));
+  if (!exact.steps.empty()) test.set("", "fault", search::steps_with_nearby_times(exact));
+  // A bound on a time or on traffic holds only for the faults for which it was written.
+  if (std::ranges::all_of(exact.expectations, is_on_findings))
+    test.set_text("run", "stretch", format_duration(bug.longest_fault));
   if (description == nullptr) return scenario::to_readable_toml(test.rest);
 
   if (failure.programs.command == description->programs.command) test.erase("nodes", "command");
-  if (scenario::has_containers(description->programs)) test.erase("nodes", "image").erase("nodes", "group");
+  if (scenario::has_containers(description->programs))
+    test.erase("nodes", "image").erase("nodes", "group").erase("nodes", "secrets");
   test.erase("", "known").erase("", "search");
   overrule_scenario_of({.rest = *description->written}, test);
   return scenario::to_readable_toml(scenario::difference(test.rest, *description->written));
@@ -60,7 +112,8 @@ std::optional<Strength> strength_of(runner::Runner& runner, const scenario::Scen
       if (runner.interrupted()) return false;
       if (run.thrown) std::rethrow_exception(run.thrown);
       for (const verdict::Failure& bug : verdict::bugs_of(runs[i], run.outcome.value()))
-        ++(bug.signature() == signature ? found.showing : found.others[bug.signature()]);
+        if (bug.is_new() || bug.signature() == signature)
+          ++(bug.signature() == signature ? found.showing : found.others[bug.signature()]);
       return true;
     };
     runner::Progress progress(listener, std::nullopt, static_cast<std::uint32_t>(runs.size()), "nearby runs");

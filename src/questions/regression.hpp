@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "results/verdict/failure.hpp"
 #include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
 
@@ -15,16 +16,31 @@ namespace hearsay::questions {
 /// A test has at least so many runs.
 inline constexpr std::uint32_t kLeastRunsOfTest = 10;
 
-/// Returns the keys of a test, as TOML. Its first run is that of `failure`, and its other runs have other
-/// seeds and nearby timings. If `description` is not null, the test has only what differs from that, and must
-/// extend it.
-std::string regression_test(const scenario::Scenario& failure, const scenario::Scenario* description,
-                            std::uint32_t runs);
+/// The bug that a test guards.
+struct GuardedBug {
+  std::string signature = {};  ///< It is empty if it is not known.
+  std::optional<verdict::Failure> shown =
+      {};  ///< It is empty if the run of the failure no longer shows the bug.
+  std::vector<const scenario::Figure*> judged = {};  ///< That run has judged these figures.
+  Duration longest_fault = 0;  ///< The longest fault of the run that found the bug, before it was shrunk.
+};
+
+/// Finds the failure or the warning with this signature in the run of `failure`. Without a signature, it
+/// takes the gravest failure. `original` is the scenario that found the bug; it may be null.
+GuardedBug guarded_bug(const scenario::Scenario& failure, const measure::Outcome& run,
+                       const std::string& signature, const scenario::Scenario* original);
+
+/// Returns the keys of a test, as TOML. Its first run is that of `failure`. Its other runs have other
+/// seeds, and nearby timings or longer faults. If `description` is not null, the test has only what differs
+/// from that, and must extend it.
+std::string regression_test(const scenario::Scenario& failure, const GuardedBug& bug,
+                            const scenario::Scenario* description, std::uint32_t runs);
 
 struct Strength {
   std::uint32_t runs = 0;
-  std::uint32_t showing = 0;                         ///< So many runs show the bug.
-  std::map<std::string, std::uint32_t> others = {};  ///< So many runs fail with each other signature.
+  std::uint32_t showing = 0;  ///< So many runs show the bug.
+  std::map<std::string, std::uint32_t> others =
+      {};  ///< The number of failing runs, by signature, for other new bugs.
 };
 
 /// Runs a test with more and more seeds, until several runs have shown the bug with this signature, or until

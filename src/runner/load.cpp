@@ -27,7 +27,12 @@ scenario::Known make_known() {
   for (const checks::Kind& kind : checks::kinds())
     known.keys_of_checks.insert(known.keys_of_checks.end(), kind.keys.begin(), kind.keys.end());
   known.zero_figures = [](const scenario::Scenario& scenario) {
-    return checks::figures_that_are(checks::Figure::Zero::always, scenario);
+    std::vector<const checks::Figure*> all = checks::figures_that_are(checks::Figure::Zero::always, scenario);
+    // A regression test fails wherever `try` would.
+    if (scenario::is_regression_test(scenario) && scenario.programs.server &&
+        scenario::has_last_writes(scenario) && !scenario.faults.empty())
+      all.push_back(checks::figure_named(checks::kUndelivered));
+    return all;
   };
   known.figures = checks::figures();
 
@@ -65,6 +70,9 @@ void check(const scenario::Scenario& scenario, const scenario::Expectation& expe
   if (condition.figure != nullptr && !is_of_values)
     if (const std::string_view why = checks::why_not(*condition.figure, scenario); !why.empty())
       problems.push_back({expectation.where, std::string(why)});
+  if (condition.metric == verdict::Metric::signature && scenario.programs.command.empty())
+    problems.push_back(
+        {expectation.where, "\"absent\" needs [nodes]: only the failures of programs have signatures"});
   if (condition.metric != verdict::Metric::recovery) return;
   if (const auto why = unseen_recovery(scenario)) problems.push_back({expectation.where, *why});
 }

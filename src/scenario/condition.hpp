@@ -28,6 +28,7 @@ enum class Metric {
               ///< they differ
   staleness,  ///< how long nodes went on serving values after newer ones were written: p50, p99 or max
   figure,     ///< of a check of programs
+  signature,  ///< It is 1 if some finding has the signature in `field`.
 };
 
 enum class Comparison { at_least, at_most, above, below, equal };

@@ -27,6 +27,7 @@ struct Mount {
   std::optional<std::string> text = {};  ///< It is a file with this text.
   std::string shared = {};               ///< All mounts with this name show the same folder.
   bool is_temporary = false;             ///< It is empty at each start.
+  bool is_secret = false;                ///< Summaries mask its text.
 };
 
 /// What a container waits for before its first start.

@@ -41,6 +41,7 @@ Mount read_mount(Node& node, std::vector<Problem>& problems) {
   fields.read(keys.text, mount.text);
   fields.read(keys.shared, mount.shared);
   fields.read(keys.temporary, mount.is_temporary);
+  fields.read(keys.secret, mount.is_secret);
   fields.finish();
   return mount;
 }

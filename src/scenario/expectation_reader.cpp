@@ -37,6 +37,7 @@ class ExpectationReader {
     if (fields_.read_as(keys_.during, phase(phases), expectation_.during))
       expectation_.during_at = fields_.find("during")->where;
     read_after_heal();
+    read_absent();
     std::string severity;
     if (fields_.read(keys_.severity, severity))
       expectation_.severity = severity == "warn" ? Severity::warn : Severity::fail;
@@ -48,21 +49,37 @@ class ExpectationReader {
   void read_that() {
     ValueType<Text> text = keys_.that.type({});
     Text that;
-    if (fields_.take(keys_.that) == nullptr && fields_.take(keys_.after_heal) != nullptr) return;
+    if (fields_.take(keys_.that) == nullptr &&
+        (fields_.take(keys_.after_heal) != nullptr || fields_.take(keys_.absent) != nullptr))
+      return;
     text.allowed += "; or \"after_heal\" with a duration";
     if (!fields_.require_as(keys_.that, text, that)) return;
     expectation_.that = that.text;
     expectation_.where = that.first;
   }
 
+  /// Refuses a key that takes the place of "that", if it stands beside one of the others.
+  bool stands_alone(const Member& member) {
+    for (const std::string_view other : {"that", "during", "after_heal"})
+      if (other != member.key && fields_.find(other) != nullptr) {
+        fields_.refuse(member, fmt::format("cannot be combined with {}: write a second [[expect]] for it",
+                                           quote(other)));
+        return false;
+      }
+    return true;
+  }
+
+  void read_absent() {
+    const Member* member = fields_.take(keys_.absent);
+    std::string signature;
+    if (member == nullptr || !stands_alone(*member) || !fields_.read(keys_.absent, signature)) return;
+    expectation_ = expectation_of_absence(signature);
+    expectation_.where = member->node.where;
+  }
+
   void read_after_heal() {
     const Member* member = fields_.take(keys_.after_heal);
-    if (member == nullptr) return;
-    for (const std::string_view other : {"that", "during"})
-      if (fields_.find(other) != nullptr)
-        return fields_.refuse(
-            *member,
-            fmt::format("cannot be combined with {}: write a second [[expect]] for it", quote(other)));
+    if (member == nullptr || !stands_alone(*member)) return;
     Duration longest = 0;
     if (!fields_.read(keys_.after_heal, longest)) return;
     expectation_.that = "recovery <= " + format_duration(longest);

@@ -20,6 +20,7 @@ std::string value_text(const Node& node) {
   if (array == nullptr && table == nullptr) {
     const auto* text = node.as<Text>();
     if (text == nullptr) return describe(node);
+    if (!text->concealed.empty()) return text->concealed;
     return text->is_latin1 ? from_latin1(text->text) : text->text;
   }
   std::string inside;

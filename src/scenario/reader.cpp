@@ -21,6 +21,7 @@
 #include "scenario/phase.hpp"
 #include "scenario/programs_reader.hpp"
 #include "scenario/search_reader.hpp"
+#include "scenario/secret_references.hpp"
 #include "scenario/server_reader.hpp"
 #include "scenario/settings.hpp"
 #include "scenario/toml.hpp"
@@ -40,6 +41,7 @@ class ScenarioReader {
         problems_(problems),
         top_(tree, {file}, "", problems),
         has_servers_(describes_server(tree)) {
+    reveal_secrets(tree);
     scenario_.file = file;
     scenario_.name = default_name(file);
   }
@@ -67,6 +69,8 @@ class ScenarioReader {
     read_expectations();
     if (has_programs) expect_of_programs(scenario_, known_, top_.find("nodes")->node.where);
     scenario_.search = read_search(section(keys_.search), top_, known_, problems_);
+    for (const Expectation& each : scenario_.expectations)
+      if (each.condition.metric == Metric::signature) scenario_.search.known.erase(each.condition.field);
     top_.finish();
     set_seed(scenario_, scenario_.seed);
     return std::move(scenario_);
@@ -106,7 +110,7 @@ class ScenarioReader {
     for (Node& node : top_.tables(keys_.expect)) try {
         Expectation& read =
             scenario_.expectations.emplace_back(read_expectation(node, names_of_phases(), problems_));
-        if (!read.that.empty())
+        if (!read.that.empty() && read.condition.metric != Metric::signature)
           read.condition = parse_condition(read.that, read.where, names(scenario_.faults), known_.figures);
       } catch (const InputError& error) {
         problems_.insert(problems_.end(), error.problems().begin(), error.problems().end());
@@ -131,6 +135,9 @@ class ScenarioReader {
       fields.refuse(*fields.find("length"), "is only for servers; other runs end with their last version");
     fields.read(keys.repeat, run.repeat);
     fields.read(keys.exact_seed, run.exact_seed);
+    if (fields.read(keys.stretch, run.stretch) && !run.exact_seed)
+      fields.refuse(*fields.find("stretch"),
+                    "needs \"exact_seed\", the seed of the run with the faults as they are written");
     const bool warmup = fields.read(keys.warmup, run.warmup);
     const bool settle = fields.read(keys.settle, run.settle);
     if (extent_known_ && (warmup || settle)) check_run(fields);

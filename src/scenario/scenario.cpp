@@ -7,6 +7,7 @@
 #include "base/random.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/stretch.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -75,6 +76,16 @@ Expectation expectation_of_none(const Figure& figure) {
   return expectation_that(figure.expectation(), {}, {}, std::array{&figure});
 }
 
+Expectation expectation_of_absence(const std::string& signature) {
+  return {.that = "absent: " + signature,
+          .where = {},
+          .condition = {.metric = Metric::signature,
+                        .field = signature,
+                        .fault = "",
+                        .within = {},
+                        .comparison = Comparison::equal}};
+}
+
 const Expectation* expectation_on(std::string_view figure, const Scenario& scenario) {
   const auto found = std::ranges::find_if(scenario.expectations, [figure](const Expectation& each) {
     return each.condition.figure != nullptr && each.condition.figure->name == figure;
@@ -82,12 +93,15 @@ const Expectation* expectation_on(std::string_view figure, const Scenario& scena
   return found == scenario.expectations.end() ? nullptr : &*found;
 }
 
+bool is_regression_test(const Scenario& scenario) { return asks(scenario, Metric::signature); }
+
 bool asks_recovery(const Scenario& scenario) { return asks(scenario, Metric::recovery); }
 bool asks_convergence(const Scenario& scenario) {
   return asks(scenario, Metric::converged) || asks(scenario, Metric::staleness);
 }
 
 void set_seed(Scenario& scenario, std::uint64_t seed) {
+  undo_stretch(scenario);
   scenario.seed = seed;
   for (Fault& fault : scenario.faults) {
     if (!fault.spread) continue;
@@ -103,6 +117,7 @@ void set_seed(Scenario& scenario, std::uint64_t seed) {
     if (fault.window.length != kNever)
       fault.window.length += within(fault.spread->length, drawn[1]) - (fault.spread->keeps_end ? later : 0);
   }
+  apply_stretch(scenario);
 }
 
 std::vector<std::string*> commands_in(Scenario& scenario) {

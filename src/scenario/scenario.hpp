@@ -78,6 +78,8 @@ struct Publish {
   Selector writers = {};      ///< nodes that write
 };
 
+struct Scenario;
+
 /// The phases of a run: first the cluster warms up, and last it settles. Faults without times of their own
 /// are open in between.
 struct Run {
@@ -86,6 +88,8 @@ struct Run {
   Duration length = 0;  ///< only for servers: faults act at least this long, even if publishing is over
   std::optional<std::uint32_t> repeat = {};      ///< `hearsay run` makes so many runs.
   std::optional<std::uint64_t> exact_seed = {};  ///< With this seed, each fault has the least of its times.
+  std::optional<Duration> stretch = {};          ///< See stretch.hpp.
+  std::shared_ptr<const Scenario> unstretched = {};  ///< It is null unless the seed has stretched the times.
 };
 
 /// When a fault is open: [at, at + length), again every `every`.
@@ -243,7 +247,10 @@ Expectation expectation_that(std::string that, const Location& where = {},
 /// The expectation that a figure is 0.
 Expectation expectation_of_none(const Figure& figure);
 
-/// [search] and [[known]]. Only `try` reads them.
+/// The expectation that no finding has this signature.
+Expectation expectation_of_absence(const std::string& signature);
+
+/// [search] and [[known]]. Only `try` and regression tests read them.
 struct Search {
   std::vector<std::string> without = {};  ///< kinds of fault that the program need not survive
   std::optional<NodeId> destroys = {};    ///< the most nodes of a run that die for good, or are emptied
@@ -331,6 +338,9 @@ std::vector<std::string> names(const std::vector<Fault>& faults);
 
 /// The first expectation on a figure; null: there is none.
 const Expectation* expectation_on(std::string_view figure, const Scenario& scenario);
+
+/// Whether an expectation demands that a signature is absent.
+bool is_regression_test(const Scenario& scenario);
 
 /// Whether an expectation is about recovery. Then recovery must be measured.
 bool asks_recovery(const Scenario& scenario);

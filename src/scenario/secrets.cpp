@@ -5,14 +5,18 @@
 
 #include <algorithm>
 #include <cctype>
+#include <filesystem>
+#include <fstream>
 #include <functional>
 #include <set>
 #include <sstream>
 
 #include "base/text.hpp"
+#include "scenario/decode.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/secret_references.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -28,9 +32,9 @@ class SecretFinder {
  public:
   /// Short texts, paths, switches and names of variables are no secrets. Of a text with placeholders, the
   /// parts between them count.
-  void add(std::string_view value, std::size_t least = 4) {
+  void add(std::string_view value, std::size_t least = kLeastSecret) {
     static const Pattern harmless(
-        R"((?i:^(?:true|false|none|null|enabled|disabled|bearer|basic)$)|^\.{0,2}/[a-z\d_./{}-]*$|^--?[a-z-]+(?:=|$)|^\$(?:[A-Z_]+$|[{(]))");
+        R"((?i:^(?:true|false|none|null|enabled|disabled|bearer|basic|pass|fail|failure|error|name|message)$)|^\.{0,2}/[a-z\d_./{}-]*$|^--?[a-z-]+(?:=|$)|^\$(?:[A-Z_]+$|[{(]))");
     static const Pattern placeholder(R"(\{\w+(?:[:(+].*)?\})");
     value = trimmed(value);
     if (harmless.is_in(value) || value.starts_with("{dir}") || value.starts_with("{here}")) return;
@@ -40,7 +44,7 @@ class SecretFinder {
   }
 
   /// A value such as "Bearer 123" may also show without its first word.
-  void add_named(std::string_view name, std::string_view value, std::size_t least = 4) {
+  void add_named(std::string_view name, std::string_view value, std::size_t least = kLeastSecret) {
     if (!suggests_a_secret(name)) return add_text(value);
     static const Pattern after_scheme(R"((?i)^(?:bearer|basic|token|apikey) +(\S+)$)");
     const std::string_view own = after_scheme.first_in(value);
@@ -48,7 +52,7 @@ class SecretFinder {
     add_text(value);
   }
 
-  void add_variable(std::string_view variable, std::size_t least = 4) {
+  void add_variable(std::string_view variable, std::size_t least = kLeastSecret) {
     const std::size_t sign = std::min(variable.find('='), variable.size());
     add_named(variable.substr(0, sign), variable.substr(std::min(sign + 1, variable.size())), least);
   }
@@ -82,12 +86,23 @@ class SecretFinder {
     if (ask.effect) add_ask(*ask.effect, values);
   }
 
+  /// A node may log one line of a file, or one of its settings.
+  void add_file(const std::string& text) {
+    add(text);
+    add_text(text);
+    std::istringstream lines(text);
+    for (std::string line; std::getline(lines, line);) add(line, 2 * kLeastSecret);
+  }
+
   void add_container(const Container& container) {
     for (const std::string& variable : container.environment) add_variable(variable);
     for (const auto* words : {&container.entrypoint, &container.arguments})
       if (*words) add_text(fmt::format("{}", fmt::join(**words, " ")));
     for (const Mount& mount : container.mounts)
-      if (mount.text) mount.path.starts_with("/run/secrets/") ? add(*mount.text) : add_text(*mount.text);
+      if (mount.is_secret || mount.path.starts_with("/run/secrets/"))
+        add_file(mount.text.value_or(text_of_secret_file(mount.from)));
+      else if (mount.text)
+        add_text(*mount.text);
   }
 
   void add_service(const std::string& command, const std::vector<std::string>& environment,
@@ -146,6 +161,9 @@ std::vector<std::string> secrets_of(const Scenario& scenario) {
                        programs.groups_differ ? group.values : programs.values, group.server);
   for (const Fault& fault : scenario.faults)
     if (fault.has("command")) finder.add_text(filled(fault.get<std::string>("command"), {programs.values}));
+  if (scenario.written)
+    for (const std::string& value : referenced_secrets(*scenario.written))
+      secrets_in(value).empty() ? finder.add_file(value) : finder.add_text(value);
   for (char** variable = environ; *variable != nullptr; ++variable)
     finder.add_variable(*variable, kLeastOfInherited);
   return finder.all();
@@ -155,6 +173,33 @@ std::vector<std::string> secrets_in(std::string_view command) {
   SecretFinder finder;
   finder.add_text(command);
   return finder.all();
+}
+
+std::vector<std::string> secrets_in_variable(std::string_view name, std::string_view value) {
+  SecretFinder finder;
+  finder.add_named(name, value);
+  return finder.all();
+}
+
+std::string text_of_secret_file(const std::string& path) {
+  constexpr std::uintmax_t kMostBytesOfSecret = 1 << 20;
+  if (std::error_code error; std::filesystem::file_size(path, error) > kMostBytesOfSecret) return "";
+  std::ostringstream text;
+  text << std::ifstream(path, std::ios::binary).rdbuf();
+  return decoded(text.str()).value_or("");
+}
+
+bool is_masked_form(std::string_view masked, std::string_view text) {
+  constexpr std::string_view kMask = "***";
+  if (masked.find(kMask) == std::string_view::npos) return masked == text;
+  std::string pattern = "^";
+  for (; !masked.empty(); masked.remove_prefix(masked.starts_with(kMask) ? kMask.size() : 1))
+    if (masked.starts_with(kMask))
+      pattern += R"(\S+)";
+    else
+      pattern.append(std::ispunct(static_cast<unsigned char>(masked.front())) != 0 ? "\\" : "") +=
+          masked.front();
+  return Pattern(pattern + '$').is_in(text);
 }
 
 std::string without_secrets(std::string text, const std::vector<std::string>& secrets) {

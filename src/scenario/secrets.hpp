@@ -10,6 +10,9 @@
 
 namespace hearsay::scenario {
 
+/// A shorter text is never taken for a secret.
+inline constexpr std::size_t kLeastSecret = 4;
+
 /// Returns the values of headers, variables, values, options and settings whose names suggest a secret, and
 /// the passwords in URLs and after --user. It also looks at the variables that nodes inherit. Longer ones
 /// come first.
@@ -17,6 +20,16 @@ std::vector<std::string> secrets_of(const Scenario& scenario);
 
 /// Returns those that a command has.
 std::vector<std::string> secrets_in(std::string_view command);
+
+/// Returns those that a variable has, by its name or in its value.
+std::vector<std::string> secrets_in_variable(std::string_view name, std::string_view value);
+
+/// Returns the text of a regular file of at most 1 MiB, or else an empty text.
+std::string text_of_secret_file(const std::string& path);
+
+/// Whether `masked` is the text itself, or the text with "***" in the place of some words. So a signature
+/// that is copied from a summary still names its bug.
+bool is_masked_form(std::string_view masked, std::string_view text);
 
 /// Returns the text with "***" in the place of each secret.
 std::string without_secrets(std::string text, const std::vector<std::string>& secrets);

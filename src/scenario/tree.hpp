@@ -56,6 +56,9 @@ struct Text {
 
   /// The text is not UTF-8, so it is written as { latin1 = "…" }. Only a file or a value of [nodes] may be.
   bool is_latin1 = false;
+  /// The text with references in the place of its secrets. If it is not empty, all that is saved has it
+  /// instead.
+  std::string concealed = {};
 };
 
 /// A date, a time of day, or both.

@@ -53,7 +53,7 @@ struct Write {
   std::string operator()(double value) const { return written_real(value); }
   std::string operator()(bool value) const { return value ? "true" : "false"; }
   std::string operator()(const Text& value) const {
-    const std::string& text = value.text;
+    const std::string& text = value.concealed.empty() ? value.text : value.concealed;
     if (value.is_latin1) return fmt::format("{{ latin1 = {} }}", (*this)(Text{from_latin1(text), {}}));
     const bool is_script = keeps_lines && text.ends_with('\n') && std::ranges::count(text, '\n') > 1 &&
                            text.find("'''") == std::string::npos && printable(text, "\n\t") == text;

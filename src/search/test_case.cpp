@@ -18,7 +18,10 @@ Value as_text(std::string text) { return scenario::Text{std::move(text), {}}; }
 
 scenario::Table table_of_expectation(const scenario::Expectation& expectation) {
   scenario::Table table;
-  put_key(table, "that", as_text(expectation.that));
+  if (expectation.condition.metric == scenario::Metric::signature)
+    put_key(table, "absent", as_text(expectation.condition.field));
+  else
+    put_key(table, "that", as_text(expectation.that));
   if (!expectation.during.empty()) put_key(table, "during", as_text(expectation.during));
   if (expectation.severity == scenario::Severity::warn) put_key(table, "severity", as_text("warn"));
   return table;
@@ -48,7 +51,8 @@ TestCase TestCase::of(const scenario::Scenario& scenario) {
   for (const scenario::Expectation& each : scenario.expectations)
     if (each.source == scenario::Expectation::Source::written) test.expectations.push_back(each);
   if (test.find("network", "latency") != nullptr) test.latency = scenario.network.latency;
-  if (test.find("publish", "deadline") != nullptr) test.deadline = scenario.publish.deadline;
+  if (test.find("publish", "deadline") != nullptr || scenario.run.unstretched)
+    test.deadline = scenario.publish.deadline;
   if (scenario.run.length > 0) test.length = scenario.run.length;
   for (const auto& [section, key] : {std::pair("", "fault"),
                                      {"", "expect"},
@@ -61,6 +65,7 @@ TestCase TestCase::of(const scenario::Scenario& scenario) {
                                      {"run", "length"},
                                      {"run", "repeat"},
                                      {"run", "exact_seed"},
+                                     {"run", "stretch"},
                                      {"clients", "quiet"},
                                      {"clients", "budget"},
                                      {"clients", "count"}})

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
+#include <random>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,13 @@ class Gate : public WithServers {
   Ended check(const std::string& quirks, std::vector<std::string> options = {}) const {
     options.insert(options.end(), {"--repeat", "20"});
     return command("check", small(quirks), options);
+  }
+
+  /// Only its second run is long enough to split the cluster for good.
+  static std::string failing_late() {
+    return "run = { repeat = 2, exact_seed = 1, stretch = '6s', length = '1s' }\n" +
+           server("resents", kMembers) +
+           fault("cut", "partition", "between = [0, '*']\nat = '1s'\nfor = '1s'");
   }
 
   Ended here(const std::vector<std::string>& arguments) const {
@@ -63,10 +71,75 @@ TEST_F(Gate, AKeptFailureFailsUntilTheDescriptionIsFixed) {
   EXPECT_EQ(here({"run", "tests", "--repeat", "1"}).exit_code, 1);
   EXPECT_EQ(here({"keep", "hearsay-failure", "--to", "tests/split.toml"}).exit_code, 64);
 
+  folder_.write("it.toml", server("resents", kMembers + std::string("env.TIMEOUT = '40'\n")));
+  EXPECT_EQ(here({"run", "tests", "--repeat", "1"}).exit_code, 0);
+  EXPECT_EQ(here({"run", "tests", "--repeat", "2"}).exit_code, 1);
+
   folder_.write("it.toml", server("", kMembers));
   const Ended fixed = here({"run", "tests"});
   EXPECT_EQ(fixed.exit_code, 0) << fixed.out;
   EXPECT_THAT(fixed.out, HasSubstr("10 runs"));
+}
+
+TEST_F(Gate, ARegressionTestAcceptsOtherKnownBugs_AndFailsOnItsOwnWarning) {
+  const std::string split = "run.length = '1s'\n" + server("resents", kMembers) +
+                            fault("cut", "partition", "between = [0, '*']\nat = '1s'\nfor = '6s'");
+  const std::string known = "[[known]]\nsignature = 'stays-dead: while it ran'\nwhy = 'later'\n";
+  const auto verdict_with = [&](const std::string& more) {
+    return result_of(split + more, {"--set", "clients.quiet=40s"})["verdict"];
+  };
+  EXPECT_EQ(verdict_with(known), "fail");
+  EXPECT_EQ(verdict_with("[[expect]]\nabsent = 'crash'\n"), "fail");
+  EXPECT_EQ(verdict_with(known + "[[expect]]\nabsent = 'crash'\n"), "pass");
+  EXPECT_EQ(verdict_with(known + expect("mistaken == 0") +
+                         "severity = 'warn'\n[[expect]]\nabsent = 'stays-dead: while it ran'\n"),
+            "fail");
+}
+
+TEST_F(Gate, NoSetOfOutputOptionsChangesTheVerdict) {
+  std::mt19937 random(1);  // NOLINT(cert-msc32-c,cert-msc51-cpp,bugprone-random-generator-seed)
+  const std::string needs_more_runs = "world = 'sim'\ncluster.nodes = 5\n" + expect("commit_rate >= 99%");
+  for (const auto& [scenario, exit_code, sets] : {std::tuple(needs_more_runs, 0, 12), {failing_late(), 1, 3}})
+    for (int set = 0; set < sets; ++set) {
+      std::vector<std::string> options;
+      for (const std::string name : {"keep", "html", "trace", "json", "csv", "junit", "markdown", "quiet"})
+        if (set == 0 || random() % 2 == 0)
+          options.push_back(name == "quiet" ? "--quiet" : fmt::format("--{0}=out.{0}", name));
+      EXPECT_EQ(command("run", scenario, options).exit_code, exit_code) << ::testing::PrintToString(options);
+    }
+}
+
+TEST_F(Gate, ASuiteKeepsAFailingRunOfEachScenarioThatFails) {
+  folder_.write("bad.toml", failing_late());
+  folder_.write("good.toml", small(""));
+  EXPECT_EQ(here({"run", "bad.toml", "good.toml", "--keep", "logs", "--html", "all.html"}).exit_code, 1);
+  EXPECT_THAT(text_of(folder_.path("all.html")),
+              AllOf(HasSubstr("./all-pages/bad.html"), HasSubstr("./all-pages/good.html")));
+  EXPECT_FALSE(std::filesystem::exists(folder_.path("logs/good.run")));
+  const nlohmann::json again =
+      nlohmann::json::parse(here({"run", "logs/bad.run/scenario.toml", "--json", "-"}).out);
+  EXPECT_EQ(again["seed"], 2);
+  EXPECT_EQ(again["verdict"], "fail");
+  EXPECT_EQ(again["trace_digest"],
+            nlohmann::json::parse(text_of(folder_.path("logs/bad.run/result.json")))["trace_digest"]);
+
+  EXPECT_EQ(here({"run", "good.toml", "good.toml", "--keep", "logs"}).exit_code, 0);
+  EXPECT_FALSE(std::filesystem::exists(folder_.path("logs/bad.run")));
+}
+
+TEST_F(Gate, EachSummarySaysThatAServerCannotStart_AndMasksItsSecret) {
+  const std::string broken =
+      "[nodes]\nport = 8000\nenv.API_TOKEN = 'made_up<4711>'\ncommand = 'echo refused $API_TOKEN; exit 1'\n" +
+      std::string(kMembers);
+  for (const char* const name : {"try", "run"}) {
+    std::vector<std::string> options;
+    for (const std::string format : {"json", "junit", "markdown", "html"})
+      options.insert(options.end(), {"--" + format, folder_.write(format, "an older pass")});
+    EXPECT_EQ(command(name, broken, options).exit_code, 69);
+    for (const char* const format : {"json", "junit", "markdown", "html"})
+      EXPECT_THAT(text_of(folder_.path(format)), AllOf(HasSubstr("refused"), Not(HasSubstr("4711"))))
+          << name << ' ' << format;
+  }
 }
 
 TEST_F(Gate, ASuiteNamesTheSubfoldersThatItLeavesOut) {

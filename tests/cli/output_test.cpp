@@ -57,14 +57,12 @@ TEST_F(Output, FilesGetWhatIsAskedFor) {
   EXPECT_THAT(text_of(csv), StartsWith("scenario,"));
 }
 
-/// A page shows one scenario, so --html is refused with two.
-TEST_F(Output, HtmlIsAPageOfOneScenario) {
+TEST_F(Output, HtmlIsThePageOfOneScenario_OrTheIndexOfASuite) {
   const std::string page = folder_.path("page.html");
   EXPECT_EQ(run({"--html", page}).exit_code, 0);
   EXPECT_THAT(text_of(page), AllOf(StartsWith("<!doctype html>"), HasSubstr("id=\"recording\">")));
-  const Ended refused = run({file_, "--html", page});
-  EXPECT_EQ(refused.exit_code, 64);
-  EXPECT_THAT(refused.err, HasSubstr("--html works with one scenario, not with 2"));
+  EXPECT_EQ(run({file_, "--html", page}).exit_code, 0);
+  EXPECT_THAT(text_of(page), AllOf(HasSubstr("2 of 2 scenarios passed"), HasSubstr("href=\"./page-pages/")));
 }
 
 TEST_F(Output, JunitHasACaseAnExpectation) {

@@ -45,6 +45,22 @@ TEST(Nights, CallARareBugGoneOnlyAfterManyRuns) {
             "2000 runs were made since night 1. Until then it came in 1 of 100 runs, so it is probably gone");
 }
 
+TEST(Nights, DoNotKnowOfABugThatAnotherFailureMayHide) {
+  const auto beside_another = [](Night night) {
+    Facts& facts = night.record.parts[1].generated;
+    facts.bugs[{Item::Of::failure, "another"}] = {20, 3};
+    facts.passed = facts.clean -= 20;
+    return night;
+  };
+  const auto is_hidden = [](const std::vector<Night>& all) {
+    const std::vector<Trend> trends = histories_of({all}).back().trends;
+    return std::ranges::find(trends, "bug", &Trend::key)->may_be_hidden;
+  };
+  EXPECT_TRUE(is_hidden({searched(1, 100, 20), beside_another(searched(2, 100, 0))}));
+  EXPECT_FALSE(is_hidden({searched(1, 100, 20), beside_another(searched(2, 100, 0)), searched(3, 100, 0)}));
+  EXPECT_FALSE(is_hidden({beside_another(searched(1, 100, 20)), beside_another(searched(2, 100, 0))}));
+}
+
 TEST(Nights, CountOnlyRunsThatCouldHaveShownABug) {
   const Night first = searched(1, 100, 1);
   Night edited = searched(2, 5'000, 0);

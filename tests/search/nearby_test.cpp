@@ -34,5 +34,23 @@ TEST(NearbyTimes, KeepTheOrderOfSteps_AndTheExactSeedHasTheExactTimes) {
   EXPECT_EQ(nearby.faults[1].window, exact.faults[1].window);
 }
 
+TEST(NearbyTimes, AStretchMakesEachFaultLonger_AndKeepsAShortGap) {
+  scenario::Scenario test = runner::load_text(
+      "cluster.nodes = 3\npublish.versions = 50\nrun = { exact_seed = 1, stretch = '1m' }\n"
+      "fault = [{ kind = 'partition', between = [0, '*'], at = '2s', for = '8s' },\n"
+      "         { kind = 'kill', nodes = 1, at = '10.1s', restart_after = '3s' }]",
+      "it.toml", {});
+  std::set<std::pair<Duration, Duration>> lengths;
+  for (std::uint64_t seed = 20; seed > 0; --seed) {
+    scenario::set_seed(test, seed);
+    EXPECT_EQ(test.faults[1].window.at - test.faults[0].window.at - test.faults[0].window.length,
+              100 * kMillisecond);
+    lengths.emplace(test.faults[0].window.length, scenario::longest_downtime(test.faults[1]).value());
+  }
+  EXPECT_EQ(test.faults[0].window.length, 8 * kSecond);
+  EXPECT_TRUE(lengths.contains({16 * kSecond, 6 * kSecond}));
+  EXPECT_EQ(*lengths.rbegin(), std::pair(kMinute, kMinute));
+}
+
 }  // namespace
 }  // namespace hearsay::search

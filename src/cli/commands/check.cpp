@@ -331,7 +331,7 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
   update->excludes("--against");
   command.callback([options, &exit_code] {
     if (options->baseline.empty() && options->against.empty()) options->baseline = "baseline.json";
-    exit_code = check(*options);
+    exit_code = options->outputs.reporting_errors(options->paths, [&] { return check(*options); });
   });
 }
 

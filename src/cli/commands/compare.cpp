@@ -219,7 +219,9 @@ void add_compare(CLI::App& app, int& exit_code) {
       ->required();
   options->add_measuring_to(command, "row");
   options->rows.add_to(command);
-  command.callback([options, &exit_code] { exit_code = compare(*options); });
+  command.callback([options, &exit_code] {
+    exit_code = options->rows.outputs.reporting_errors(options->paths, [&] { return compare(*options); });
+  });
 }
 
 }  // namespace hearsay::cli

@@ -4,6 +4,7 @@
 
 #include <cctype>
 #include <filesystem>
+#include <fstream>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,6 +23,7 @@
 #include "results/verdict/failure.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
+#include "scenario/secrets.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -103,6 +105,7 @@ class Keeper {
         failure_(load_program(std::filesystem::is_directory(options.failure)
                                   ? options.failure + "/scenario.toml"
                                   : options.failure)) {
+    if (is_taken(in_folder(kOriginalFile))) original_ = load_program(in_folder(kOriginalFile));
     if (!options.description.empty()) description_ = load_program(options.description);
     if (lower_case(options.to).ends_with(".toml") && is_taken(options.to))
       throw InputError(fmt::format("--to {}: exists already; give another name", options.to));
@@ -112,13 +115,16 @@ class Keeper {
     runner::catch_interrupts();
     const measure::Outcome outcome = runner::run_once(runner_, failure_);
     if (runner::interrupted()) return kInterrupted;
-    const std::vector<verdict::Failure> bugs = verdict::bugs_of(failure_, outcome);
-    if (bugs.empty()) return keep_without_proof();
-
-    const std::string signature = bugs.front().signature();
-    const std::string about = as_comment("A regression test for this bug: " + signature) +
-                              as_comment(capitalized(bugs.front().text()) + '.');
-    path_ = path_of_test(options_.to, signature);
+    bug_ =
+        questions::guarded_bug(failure_, outcome, signature_in_folder(), original_ ? &*original_ : nullptr);
+    if (!bug_.shown) return keep_without_proof();
+    const std::string& signature = bug_.signature;
+    const std::vector<std::string> secrets = scenario::secrets_of(failure_);
+    const std::string name = scenario::without_secrets(signature, secrets);
+    const std::string about =
+        as_comment("A regression test for this bug: " + name) +
+        as_comment(capitalized(scenario::without_secrets(bug_.shown->text(), secrets)) + '.');
+    path_ = path_of_test(options_.to, name);
     write(about, questions::kLeastRunsOfTest);
     const std::optional<questions::Strength> strength =
         questions::strength_of(runner_, load_program(path_), signature, progress_line());
@@ -134,10 +140,22 @@ class Keeper {
   }
 
  private:
+  /// Returns a file of the failure's folder. The path is empty if the failure has no folder.
+  std::filesystem::path in_folder(const char* file) const {
+    std::filesystem::path path = failure_.file;
+    return path.filename() == kScenarioFile ? path.replace_filename(file) : "";
+  }
+
+  std::string signature_in_folder() const {
+    std::string signature;
+    std::getline(std::ifstream(in_folder(kSignatureFile)), signature);
+    return std::string(trimmed(signature));
+  }
+
   void write(const std::string& comment, std::uint32_t runs) const {
-    const std::string text =
-        fmt::format("{}\n{}{}", comment, line_of_extends(options_.description, path_),
-                    questions::regression_test(failure_, description_ ? &*description_ : nullptr, runs));
+    const std::string text = fmt::format(
+        "{}\n{}{}", comment, line_of_extends(options_.description, path_),
+        questions::regression_test(failure_, bug_, description_ ? &*description_ : nullptr, runs));
     if (const std::string why = replace_file(path_, text); !why.empty())
       throw CannotRun(fmt::format("cannot write {}: {}", path_.string(), why));
   }
@@ -145,7 +163,7 @@ class Keeper {
   static void say(const std::string& sentence) { print(report::wrapped(sentence, 0, columns_of(1)) + '\n'); }
 
   int keep_without_proof() {
-    path_ = path_of_test(options_.to, "");
+    path_ = path_of_test(options_.to, bug_.signature);
     write(as_comment("A regression test. Its failure no longer showed when it was written."),
           questions::kLeastRunsOfTest);
     print(fmt::format("created {}\n", path_.string()));
@@ -196,6 +214,8 @@ class Keeper {
   const KeepOptions& options_;
   scenario::Scenario failure_;
   std::optional<scenario::Scenario> description_;
+  std::optional<scenario::Scenario> original_;
+  questions::GuardedBug bug_;
   std::filesystem::path path_;
   runner::LocalRunner runner_{options_.jobs};
 };
@@ -216,7 +236,7 @@ void add_keep_command(CLI::App& app, int& exit_code) {
       ->type_name("DIR|FILE");
   add_jobs(command, options->jobs);
   command.footer(
-      "Run it before you fix the bug. The test also has other seeds and nearby timings, and keep says how "
+      "Run it before you fix the bug. The test also has other seeds and longer faults, and keep says how "
       "many of them fail.");
   command.callback([options, &exit_code] { exit_code = Keeper(*options).keep(); });
 }

@@ -18,6 +18,7 @@
 #include "cli/output/kept_run.hpp"
 #include "cli/output/recorded.hpp"
 #include "cli/runs/suite.hpp"
+#include "cli/runs/suite_evidence.hpp"
 #include "results/report/report.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/worlds.hpp"
@@ -30,15 +31,15 @@ void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& o
     throw InputError("--max-runs limits runs that are added; it cannot be combined with --repeat N");
   if (options.outputs.has_trace() && scenarios.size() > 1)
     throw InputError(fmt::format("--trace works with one scenario, not with {}", scenarios.size()));
-  if (options.wants_page() && scenarios.size() > 1)
-    throw InputError(fmt::format("--html works with one scenario, not with {}", scenarios.size()));
-  if (const char* option = options.stop ? "--stop-at" : "--keep"; options.stop || !options.keep.empty()) {
-    if (scenarios.size() > 1 || options.repeat.value_or(1) > 1 || options.until_sure)
-      throw InputError(fmt::format("{} works with one run of one scenario; --seed chooses the run", option));
-    if (scenarios.at(0).programs.command.empty())
-      throw InputError(fmt::format(
-          "{}: {} is for programs, and this scenario has no [nodes]; --trace and --html show a model's run",
-          scenarios[0].file, option));
+  if (options.stop && (scenarios.size() > 1 || options.repeat.value_or(1) > 1 || options.until_sure))
+    throw InputError("--stop-at works with one run of one scenario; --seed chooses the run");
+  if ((options.stop || !options.keep.empty()) &&
+      std::ranges::all_of(scenarios, [](const auto& each) { return each.programs.command.empty(); })) {
+    const std::string why = fmt::format(
+        "{}: {} is for programs, and this scenario has no [nodes]; --trace and --html show a model's run",
+        scenarios.at(0).file, options.stop ? "--stop-at" : "--keep");
+    if (options.stop) throw InputError(why);
+    tell(why + '\n');
   }
   std::vector<std::string> files;
   for (const scenario::Scenario& scenario : scenarios) {
@@ -57,6 +58,10 @@ void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& o
                                    scenario.programs.command.empty() ? "add --world live, or " : ""));
     files.insert(files.end(), scenario.files.begin(), scenario.files.end());
   }
+  for (const std::string& file : files)
+    if (scenarios.size() > 1 && !options.keep.empty() && lies_in(file, options.keep))
+      throw InputError(fmt::format("--keep {}: the logs of the suite would replace {}; name another folder",
+                                   options.keep, file));
   options.outputs.check(files);
 }
 
@@ -112,14 +117,17 @@ void add_run(CLI::App& app, int& exit_code) {
   options->outputs.add_to(command, "html", kPageSummary);
   options->outputs.add_trace_to(command);
   add_keep(command, options->keep,
-           "Keep the logs, messages and page of a program's run, and the packets of servers");
+           "Keep the logs, packets and page of a program's first failing run, or else of its first run; for "
+           "a suite, of each scenario that does not pass");
   command
       .add_option_function<std::string>(
           "--stop-at", [options](const std::string& text) { options->stop = stop_of(text); },
           "Stop a program's run at this time, or before the message with this number, to attach a debugger")
       ->type_name("TIME|N");
   add_old_options(command, options->old);
-  command.callback([options, &exit_code] { exit_code = run(*options); });
+  command.callback([options, &exit_code] {
+    exit_code = options->outputs.reporting_errors(options->paths, [&] { return run(*options); });
+  });
 }
 
 }  // namespace hearsay::cli

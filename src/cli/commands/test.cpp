@@ -346,7 +346,9 @@ void add_test(CLI::App& app, int& exit_code) {
                    "Run nothing, and print the scenario, for run, explain or shrink");
   options->outputs.add_all_to(command);
   add_unlisted(command, *options);
-  command.callback([options, &exit_code] { exit_code = test_program(*options); });
+  command.callback([options, &exit_code] {
+    exit_code = options->outputs.reporting_errors({options->bin}, [&] { return test_program(*options); });
+  });
 }
 
 }  // namespace hearsay::cli

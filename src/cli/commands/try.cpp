@@ -181,7 +181,8 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
   command.prefix_command();  // the words after the program are its own arguments
   command.callback([options, program, &command, &exit_code] {
     complete_options(*options, command);
-    exit_code = try_program(*options, program);
+    exit_code =
+        options->outputs.reporting_errors(options->command, [&] { return try_program(*options, program); });
   });
 }
 

@@ -14,6 +14,7 @@
 #include "cli/input/calm_run.hpp"
 #include "cli/input/recognition.hpp"
 #include "cli/input/services.hpp"
+#include "cli/output/secrets.hpp"
 #include "programs/drafting/first_look.hpp"
 #include "programs/host/guard.hpp"
 #include "programs/images/image.hpp"
@@ -182,6 +183,7 @@ void add_what_a_run_shows(scenario::Table& tree, const scenario::Scenario& read)
 
 void complete_images(scenario::Table& tree, const scenario::Scenario& read) {
   host::be_guarded();
+  note_secrets(read);
   const std::vector<NodeId> nodes = nodes_with_images(read);
   const bool is_complete =
       std::ranges::none_of(nodes, [&](NodeId node) { return container_of(read, node).needs_first_run; });

@@ -13,6 +13,7 @@
 #include "cli/input/known_servers.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/environment.hpp"
+#include "cli/output/secrets.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "programs/host/guard.hpp"
 #include "scenario/groups.hpp"
@@ -62,6 +63,7 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
     scenarios.push_back(text ? runner::load_text(*text, file, settings)
                              : scenario::read(file, known_with_servers(), settings));
     runner::validate(scenarios.back());
+    note_secrets(scenarios.back());
     tell_of_other_environment(file);
     if (scenario::has_containers(scenarios.back().programs)) return;
     for (std::string* command : scenario::commands_in(scenarios.back()))

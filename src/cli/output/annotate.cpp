@@ -5,6 +5,8 @@
 
 #include "base/errors.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/output/secrets.hpp"
+#include "results/report/masking.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -17,7 +19,7 @@ bool in_github_actions() {
 }  // namespace
 
 Verbatim annotations_of(const std::vector<report::TestSuite>& suites) {
-  return {in_github_actions() ? report::annotations(suites) : ""};
+  return {in_github_actions() ? report::masked(report::annotations(suites), noted_secrets()) : ""};
 }
 
 Verbatim annotations_of_failure() {
@@ -27,7 +29,7 @@ Verbatim annotations_of_failure() {
   } catch (const InputError& error) {
     return {report::annotations(error)};
   } catch (...) {
-    return {report::annotation(failure().why)};
+    return {report::annotation(report::masked(failure().why, noted_secrets()))};
   }
 }
 

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <sstream>
 #include <utility>
 
 #include "base/errors.hpp"
@@ -20,25 +21,28 @@
 #include "cli/output/environment.hpp"
 #include "cli/output/own_folder.hpp"
 #include "cli/output/program_version.hpp"
+#include "cli/output/secrets.hpp"
 #include "measure/journal.hpp"
 #include "programs/checks/signature.hpp"
 #include "questions/bug_report.hpp"
 #include "results/report/journal.hpp"
+#include "results/report/masking.hpp"
 #include "results/verdict/failure.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/counting.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::cli {
 namespace {
 
-constexpr const char* kScenarioFile = "scenario.toml";
-
 std::string scenario_with_story(const record::Example& failure) {
   std::string story;
-  for (const std::string& line : failure.story) story += "# " + printable(line) + '\n';
+  std::istringstream lines(
+      report::masked(fmt::format("{}", fmt::join(failure.story, "\n")), noted_secrets()));
+  for (std::string line; std::getline(lines, line);) story += "# " + printable(line) + '\n';
   return story + (story.empty() ? "" : "\n") + failure.scenario;
 }
 
@@ -51,13 +55,8 @@ struct KeptRun {
 /// The failure or the warning with this signature, or else the gravest bug. Nothing if the run has none.
 std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scenario,
                                                   const measure::Outcome& run, const std::string& signature) {
+  if (std::optional<verdict::Failure> same = verdict::failure_with(signature, scenario, run)) return same;
   const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, run);
-  for (const std::vector<verdict::Failure>& all : {bugs, verdict::failures_of(scenario, run)})
-    if (const auto same = std::ranges::find(all, signature, &verdict::Failure::signature); same != all.end())
-      return *same;
-  for (const measure::Finding& finding : run.programs.value().findings)
-    if (checks::signature_of(finding) == signature)
-      return verdict::Failure{.expectation = {}, .finding = finding};
   return bugs.empty() ? std::nullopt : std::optional(bugs.front());
 }
 
@@ -83,7 +82,7 @@ std::string report_of_run(const report::Result& judged, const measure::Outcome& 
 
 /// Makes the run, unless `recorded` has it. Returns nothing if the run did not end.
 std::optional<KeptRun> run_and_keep(const record::Example& told, Recorded recorded,
-                                    const std::vector<search::Threshold>& thresholds) {
+                                    const Shrinking& shrinking) {
   const std::string& folder = told.folder;
   const std::string toml = scenario_with_story(told);
   const std::string file = folder + '/' + kScenarioFile;
@@ -101,7 +100,7 @@ std::optional<KeptRun> run_and_keep(const record::Example& told, Recorded record
   const measure::Outcome& outcome = *recorded.outcome;
   effort +=
       keep_run(folder, toml, {scenario, outcome, verdict::judge(scenario, outcome), command_to_run(file)},
-               recorded, told, thresholds);
+               recorded, told, shrinking);
   return KeptRun{verdict::failures_of(scenario, outcome), outcome.lag.has_value(), effort};
 }
 
@@ -128,23 +127,25 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
 }
 
 measure::Effort keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
-                         const Recorded& recorded, const record::Example& told,
-                         const std::vector<search::Threshold>& thresholds) {
+                         const Recorded& recorded, const record::Example& told, const Shrinking& shrinking) {
   const measure::Journal& journal = *recorded.outcome.value().programs.value().journal;
   std::map<std::string, std::string> files;
   measure::Effort effort;
   // The report comes first, since its runs need much memory, and so do the other files.
-  if (std::string report = report_of_run(result, *recorded.outcome, told, thresholds, effort);
+  if (std::string report = report_of_run(result, *recorded.outcome, told, shrinking.thresholds, effort);
       !report.empty())
     files["report.md"] = std::move(report);
   files[kScenarioFile] = toml;
+  if (!shrinking.original.empty()) files[kOriginalFile] = shrinking.original;
+  if (!told.signature.empty())
+    files[kSignatureFile] = scenario::without_secrets(told.signature, noted_secrets()) + '\n';
   for (NodeId node = 0; node < result.scenario.cluster.nodes; ++node)
     files[fmt::format("n{}.log", node)] = report::timed_log(journal, node);
   files["messages.jsonl"] = report::message_lines(journal, result.scenario);
   files["history.jsonl"] = journal.history;
   if (!journal.pcap.empty()) files["traffic.pcap"] = journal.pcap;
   files[kEnvironmentFile] = digest_of_environment();
-  files["result.json"] = report::to_json({result});
+  files["result.json"] = report::masked_json(report::to_json({result}), noted_secrets());
   files["page.html"] = page_of(result, recorded);
   fill_own_folder(folder, std::move(files));
   if (!journal.is_whole)
@@ -155,7 +156,7 @@ measure::Effort keep_run(const std::string& folder, const std::string& toml, con
 
 std::string page_of_search(const record::Record& search, const std::string& path) {
   const record::Nights one = {{{search}}};
-  return report::to_html(one, record::histories_of(one), path);
+  return report::masked(report::to_html(one, record::histories_of(one), path), noted_secrets());
 }
 
 std::string TrialOutputs::in_format(const report::Tried& tried, std::size_t format) const {
@@ -192,13 +193,13 @@ void TrialOutputs::keep_scenario(record::Example& failure,
 }
 
 measure::Effort TrialOutputs::keep_run_of(record::Example& failure, Recorded recorded,
-                                          const std::vector<search::Threshold>& thresholds) const {
+                                          const Shrinking& shrinking) const {
   const std::string& path = failure.folder;
   if (path.empty()) return {};
   std::optional<KeptRun> kept;
   try {
     const runner::Undisturbed undisturbed;
-    kept = run_and_keep(failure, std::move(recorded), thresholds);
+    kept = run_and_keep(failure, std::move(recorded), shrinking);
   } catch (const CannotRun& error) {
     complain(fmt::format("{} has only the scenario that failed first: {}\n", path, error.what()));
   }

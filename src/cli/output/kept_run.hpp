@@ -15,6 +15,18 @@
 
 namespace hearsay::cli {
 
+inline constexpr const char* kScenarioFile = "scenario.toml";
+/// The scenario that found the failure, before it was shrunk. Its ending keeps it out of suites.
+inline constexpr const char* kOriginalFile = "scenario.toml.orig";
+/// One line with the signature that the folder is about.
+inline constexpr const char* kSignatureFile = "signature.txt";
+
+/// What shrinking has shown of a failure.
+struct Shrinking {
+  std::string original = {};  ///< The scenario before shrinking. It is empty if there was none.
+  std::vector<search::Threshold> thresholds = {};
+};
+
 /// "hearsay run FILE"
 std::string command_to_run(const std::string& file);
 
@@ -26,7 +38,7 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
 /// report has needed. Throws CannotRun.
 measure::Effort keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
                          const Recorded& recorded, const record::Example& told = {},
-                         const std::vector<search::Threshold>& thresholds = {});
+                         const Shrinking& shrinking = {});
 
 /// The page of one search, for the file `path`.
 std::string page_of_search(const record::Record& search, const std::string& path);
@@ -50,7 +62,7 @@ class TrialOutputs : public Outputs {
   /// folder.
   /// Returns the effort of its runs.
   measure::Effort keep_run_of(record::Example& failure, Recorded recorded = {},
-                              const std::vector<search::Threshold>& thresholds = {}) const;
+                              const Shrinking& shrinking = {}) const;
 
   /// Writes the formats that were asked for, and returns the exit code. After an interruption, that is
   /// never 0.

@@ -19,7 +19,9 @@
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/precious.hpp"
+#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
+#include "results/report/masking.hpp"
 #include "results/report/table.hpp"
 #include "runner/interrupt.hpp"
 
@@ -103,6 +105,7 @@ bool any_is_same(Name begin, Name end, const std::string& file) {
 }  // namespace
 
 void Outputs::add_to(CLI::App& command, std::string_view format, std::string_view summary) {
+  formats_.emplace_back(format);
   command
       .add_option(fmt::format("--{}", format), files_.emplace_back(),
                   fmt::format("Write {}; - for standard output", summary))
@@ -175,6 +178,10 @@ int Outputs::write(const std::function<std::string(std::size_t)>& text) const {
     if (files_[i].empty()) continue;
     std::string written = text(i);
     if (written.empty()) continue;  // nothing was measured, so an earlier file is worth more
+    has_written_ = true;
+    if (formats_[i] == "json") written = report::masked_json(std::move(written), noted_secrets());
+    if (formats_[i] == "junit" || formats_[i] == "markdown")
+      written = report::masked(std::move(written), noted_secrets());
     if (files_[i] == kStdout) {
       print(Verbatim{std::move(written)});
     } else if (const std::string wrong = write_file(files_[i], written); !wrong.empty()) {
@@ -183,6 +190,27 @@ int Outputs::write(const std::function<std::string(std::size_t)>& text) const {
     }
   }
   return exit_code;
+}
+
+int Outputs::reporting_errors(const std::vector<std::string>& inputs,
+                              const std::function<int()>& command) const try {
+  return command();
+} catch (...) {
+  const Failure failed = failure();
+  if (has_written_ || failed.exit_code == kBadUsage || failed.exit_code == kInterrupted) throw;
+  check(inputs);
+  report::Missing missing = {.why = report::masked(failed.why, noted_secrets())};
+  missing.scenario.file = missing.scenario.name = inputs.empty() ? "" : inputs.front();
+  const report::Results results = {{}, {missing}};
+  write([&](std::size_t format) {
+    const std::string& name = formats_[format];
+    return name == "json"       ? report::to_json(missing)
+           : name == "junit"    ? report::to_junit(results)
+           : name == "markdown" ? report::to_markdown(results)
+           : name == "html"     ? report::index_page(results, {}, "")
+                                : "";
+  });
+  throw;
 }
 
 int Outputs::for_people() const { return to_stdout() ? STDERR_FILENO : STDOUT_FILENO; }

@@ -62,9 +62,15 @@ class Outputs {
   /// Opens the file of the trace, and empties it. Throws CannotRun.
   File open_trace() const;
 
-  /// Writes all formats that were asked for. `text` returns the text of a format, given its index. If a file
-  /// cannot be written, says so, writes the others, and returns kCannotRun.
+  /// Writes all formats that were asked for, and masks the secrets in JSON, JUnit and Markdown. `text`
+  /// returns the text of a format, given its index. If a file cannot be written, says so, writes the others,
+  /// and returns kCannotRun.
   int write(const std::function<std::string(std::size_t)>& text) const;
+
+  /// Runs a command, and returns its exit code. If it cannot run, its summaries say so, and the exception
+  /// goes on. So no older report stands in for it. `inputs` are the files or the words that the user has
+  /// given.
+  int reporting_errors(const std::vector<std::string>& inputs, const std::function<int()>& command) const;
 
   /// Whether people read these texts on a terminal.
   bool on_terminal() const;
@@ -78,7 +84,9 @@ class Outputs {
   int for_people() const;
 
   std::deque<std::string> files_;  // by format; empty: not asked for; options point to the elements
-  std::string trace_;              // empty: not asked for
+  std::vector<std::string> formats_;
+  mutable bool has_written_ = false;
+  std::string trace_;  // empty: not asked for
 };
 
 }  // namespace hearsay::cli

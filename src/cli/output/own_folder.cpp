@@ -24,6 +24,7 @@ namespace hearsay::cli {
 namespace {
 
 constexpr const char* kListOfFiles = ".written-by-hearsay";
+constexpr const char* kEndingOfRun = ".run";
 
 std::string hash_of_text(std::string_view text) {
   return fmt::format("{:016x}", XXH3_64bits(text.data(), text.size()));
@@ -55,12 +56,13 @@ bool is_real_folder(const std::filesystem::path& path) {
   return std::filesystem::is_directory(std::filesystem::symlink_status(path, error));
 }
 
-/// The subfolders with a number for a name, in which Hearsay has written.
-std::vector<std::filesystem::path> numbered_subfolders(const std::filesystem::path& folder) {
+/// The subfolders that Hearsay has named and written.
+std::vector<std::filesystem::path> own_subfolders(const std::filesystem::path& folder) {
   std::vector<std::filesystem::path> all;
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(folder, error))
-    if (entry.path().filename().string().find_first_not_of("0123456789") == std::string::npos &&
+    if ((entry.path().filename().string().find_first_not_of("0123456789") == std::string::npos ||
+         entry.path().extension() == kEndingOfRun) &&
         is_real_folder(entry.path()) && is_there(entry.path() / kListOfFiles))
       all.push_back(entry.path());
   return all;
@@ -187,9 +189,13 @@ std::string free_subfolder(const std::string& path, const std::set<std::string>&
       return subfolder;
 }
 
+std::string subfolder_of_run(const std::string& path, const std::string& name) {
+  return std::filesystem::path(path) / (name + kEndingOfRun);
+}
+
 std::string folder_for_run_of(const std::string& file, const std::string& path) {
   std::error_code error;
-  for (const std::filesystem::path& subfolder : numbered_subfolders(path))
+  for (const std::filesystem::path& subfolder : own_subfolders(path))
     if (std::filesystem::equivalent(subfolder, std::filesystem::absolute(file, error).parent_path(), error))
       return subfolder;
   return path;
@@ -218,7 +224,7 @@ void fill_own_folder(const std::string& path, std::map<std::string, std::string>
   for (const auto& [name, text] : files) check(name, staged.write(name, text));
 
   if (subfolders == Subfolders::replace)
-    for (const std::filesystem::path& subfolder : numbered_subfolders(folder)) {
+    for (const std::filesystem::path& subfolder : own_subfolders(folder)) {
       remove_own_files(subfolder);
       std::filesystem::remove(subfolder / kListOfFiles, error);
       std::filesystem::remove(subfolder, error);  // only if the user has nothing in it

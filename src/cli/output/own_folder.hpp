@@ -12,12 +12,15 @@ namespace hearsay::cli {
 /// Why there can be no such folder at `path`; empty: there can. Changes nothing.
 std::string why_no_own_folder(const std::string& path);
 
-/// What becomes of the numbered subfolders, which hold the further failures of a search.
+/// What becomes of the subfolders that hold the further failures of a search, or the runs of a suite.
 enum class Subfolders { keep, replace };
 
 /// The subfolder of `path` for a further failure: the first number from 2 on that is not among `taken`, and
 /// that is not the name of a file or a link.
 std::string free_subfolder(const std::string& path, const std::set<std::string>& taken);
+
+/// The subfolder of `path` for a scenario of a suite.
+std::string subfolder_of_run(const std::string& path, const std::string& name);
 
 /// Where to keep a run of the scenario in `file`, if the user names the folder `path`. The scenario of a
 /// further failure keeps its own subfolder, since its run would replace the first failure.

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <mutex>
 #include <utility>
 
 #include "cli/output/program_version.hpp"
@@ -43,6 +44,33 @@ runner::Run recording(runner::Run run, std::uint64_t seed, Recorded& recorded) {
     with_journal.programs.keeps_journal = true;
     recorded.outcome = run(with_journal, *recorded.recorder);
     return *recorded.outcome;
+  };
+}
+
+runner::Run recording_worst(runner::Run run, Recorded& recorded) {
+  using Rank = std::pair<verdict::Verdict, std::uint64_t>;
+  struct Worst {
+    std::mutex mutex;
+    std::optional<Rank> rank;
+  };
+  return [run = std::move(run), &recorded, worst = std::make_shared<Worst>()](
+             const scenario::Scenario& scenario, engine::Observer& observer) {
+    std::unique_lock lock(worst->mutex);
+    const bool has_failure = worst->rank && worst->rank < Rank(verdict::Verdict::fail, scenario.seed);
+    lock.unlock();
+    if (has_failure) return run(scenario, observer);
+    Recorded own;
+    measure::Outcome outcome = recording(run, scenario.seed, own)(scenario, observer);
+    const Rank rank = {
+        outcome.interrupted ? verdict::Verdict::pass : verdict::judge(scenario, outcome).verdict,
+        scenario.seed};
+    lock.lock();
+    if (!worst->rank || rank < worst->rank) {
+      worst->rank = rank;
+      recorded = std::move(own);
+    }
+    outcome.programs.value().journal.reset();
+    return outcome;
   };
 }
 

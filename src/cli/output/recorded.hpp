@@ -17,7 +17,7 @@ namespace hearsay::cli {
 inline constexpr std::string_view kPageSummary =
     "a page that shows how each version spread, and why some were lost";
 
-/// The run under the scenario's own seed.
+/// One run of a scenario.
 struct Recorded {
   std::unique_ptr<page::Recorder> recorder = {};
   std::optional<measure::Outcome> outcome = {};
@@ -25,6 +25,10 @@ struct Recorded {
 
 /// Wraps `run` to record the run of this seed in `recorded`, which must outlive the runs.
 runner::Run recording(runner::Run run, std::uint64_t seed, Recorded& recorded);
+
+/// The same for the first run with the worst verdict. A run in real time cannot be repeated, so this records
+/// each run until one fails.
+runner::Run recording_worst(runner::Run run, Recorded& recorded);
 
 /// Runs a scenario in the live world, and serves a page that shows it meanwhile. Prints the address of the
 /// page.

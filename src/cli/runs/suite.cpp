@@ -12,11 +12,10 @@
 #include "base/units.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/annotate.hpp"
-#include "cli/output/kept_run.hpp"
-#include "cli/output/own_folder.hpp"
 #include "cli/output/recorded.hpp"
 #include "cli/output/spreading.hpp"
 #include "cli/print.hpp"
+#include "cli/runs/suite_evidence.hpp"
 #include "programs/checks/judge.hpp"
 #include "results/report/report.hpp"
 #include "results/report/test_suite.hpp"
@@ -29,7 +28,6 @@
 #include "runner/runner.hpp"
 #include "runner/tracing.hpp"
 #include "runner/worlds.hpp"
-#include "scenario/written.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -87,8 +85,9 @@ class Suite {
                            report::summary_table(all_.results, options_.outputs.style(), all_.missing));
     if (const std::string note = options_.note_on_subfolders(); !note.empty())
       options_.outputs.say_line(note);
+    const std::string page = evidence_.finish(all_);
     const auto text = [&](std::size_t format) {
-      return format < report::formats().size() ? report::formats()[format].write(all_) : page();
+      return format < report::formats().size() ? report::formats()[format].write(all_) : page;
     };
     exit_code_ = worse(exit_code_, options_.outputs.write(text));
     options_.outputs.say(annotations_of(report::test_suites(all_)));
@@ -104,6 +103,7 @@ class Suite {
       const Failure thrown = failure();
       complain(fmt::format("{}: {}\n", scenario.file, thrown.why));
       leave_out(scenario, thrown.why);
+      evidence_.add_error(scenario, thrown.why);
       end(scenario, thrown.exit_code);
     }
   }
@@ -121,22 +121,9 @@ class Suite {
           found && scenario.programs.server && !checks::mistakes_in(*found).empty())
         all_.results.back().program = programs_in_words(scenario);
       conclude(all_.results.back());
-      if (!options_.keep.empty() && recorded_.outcome && !recorded_.outcome->interrupted)
-        keep(all_.results.back());
+      evidence_.add(all_.results.size() - 1, all_.results.back());
     }
     if (merged.thrown) std::rethrow_exception(merged.thrown);
-  }
-
-  void keep(const report::Result& result) const {
-    const std::string folder = folder_for_run_of(result.scenario.file, options_.keep);
-    keep_run(folder, scenario::to_toml(*result.scenario.written), result, recorded_);
-    options_.outputs.say_line(
-        fmt::format("its logs, messages and scenario are in {0}; open {0}/page.html", folder));
-  }
-
-  /// Empty if the run threw.
-  std::string page() const {
-    return recorded_.outcome && !all_.results.empty() ? page_of(all_.results.front(), recorded_) : "";
   }
 
   /// Adds to each run what the options ask for: a page, a curve, a trace, a second run.
@@ -145,11 +132,15 @@ class Suite {
     runner::Run run = options_.page ? runner::noting_facts(run_on_a_page, scenario, asked) : world;
     if (options_.outputs.on_terminal()) run = noting_spread(run, scenario.seed, spreading_);
     if (options_.stop) run = stopping(run, *options_.stop);
-    if (options_.wants_page() || !options_.keep.empty()) run = recording(run, scenario.seed, recorded_);
+    run = evidence_.recording(std::move(run), scenario);
     if (options_.outputs.has_trace()) {
       trace_ = options_.outputs.open_trace();
       const auto first_seed = asked > 1 || options_.until_sure ? std::optional(scenario.seed) : std::nullopt;
-      run = runner::traced(run, {trace_.get(), options_.outputs.trace_name()}, first_seed);
+      // Without --repeat, the trace leaves out the runs that are added to decide a rate.
+      run = [run, traced = runner::traced(run, {trace_.get(), options_.outputs.trace_name()}, first_seed),
+             first_seed, seed = scenario.seed](const scenario::Scenario& each, engine::Observer& observer) {
+        return (first_seed || each.seed == seed ? traced : run)(each, observer);
+      };
     }
     return options_.check_determinism ? runner::checked(run, world) : run;
   }
@@ -160,7 +151,7 @@ class Suite {
                        .runs = options_.repeat_of(scenario).value_or(1),
                        .with_events = options_.outputs.has_trace() || options_.check_determinism,
                        .wrap = [&](const runner::Run& world) { return with_extras(world, scenario); }};
-    const bool is_cheap = runner::world_named(scenario.world).deterministic && !job.with_events;
+    const bool is_cheap = runner::world_named(scenario.world).deterministic && !options_.check_determinism;
     if (!options_.repeat_of(scenario) && (is_cheap || options_.until_sure) &&
         verdict::count_rates(scenario) > 0) {
       job.most_runs = options_.old.max_runs.value_or(options_.until_sure ? kMostRunsOfAuto : kMostRunsOfOne);
@@ -203,7 +194,7 @@ class Suite {
   std::size_t rates_ = 0;              // expectations on rates in all scenarios
   report::Results all_;
   std::vector<std::string> to_repeat_;
-  Recorded recorded_;
+  SuiteEvidence evidence_{scenarios_, options_};
   Spreading spreading_;  // of the current scenario
   int exit_code_ = kPass;
 };

@@ -19,7 +19,7 @@ namespace hearsay::cli {
 struct RunOptions : SuiteOptions {
   Overrides overrides;
   std::optional<std::uint32_t> repeat;  ///< nothing: in `sim`, runs are added until each rate is sure
-  bool until_sure = false;              ///< --repeat auto: runs are added in real time too, and with a trace
+  bool until_sure = false;              ///< --repeat auto: runs are added in real time too
   OldOptions old;
   std::uint32_t jobs = runner::processors();
   bool check_determinism = false;
@@ -34,7 +34,7 @@ struct RunOptions : SuiteOptions {
 
   /// Returns the number of runs that the options or the scenario ask for, if they do.
   std::optional<std::uint32_t> repeat_of(const scenario::Scenario& scenario) const {
-    return repeat || until_sure || stop || !keep.empty() ? repeat : scenario.run.repeat;
+    return repeat || until_sure || stop ? repeat : scenario.run.repeat;
   }
 
   /// In `outputs`, the page comes after all of report::formats().

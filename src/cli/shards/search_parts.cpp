@@ -18,8 +18,10 @@
 #include "base/text.hpp"
 #include "cli/output/kept_run.hpp"
 #include "cli/output/precious.hpp"
+#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "results/record/files.hpp"
+#include "results/report/masking.hpp"
 #include "results/report/table.hpp"
 #include "results/report/tried.hpp"
 #include "runner/slurm.hpp"
@@ -142,7 +144,7 @@ void open_search(record::Record& search, const std::string& path) {
 record::Record save_search(record::Record search, const std::string& path) {
   const FolderLock lock(path);
   if (!holds_nothing(path)) take_parts(search, path);
-  write_json(path, record::to_json(search));
+  write_json(path, report::masked_json(record::to_json(search), noted_secrets()));
   return search;
 }
 

@@ -13,6 +13,7 @@
 #include "base/unicode.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
+#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "cli/try/described.hpp"
 #include "cli/try/old_description.hpp"
@@ -164,6 +165,9 @@ std::optional<Probed> probe_subject(const std::string& command, const SubjectOpt
   runner::catch_interrupts();
   for (const std::string& setting : options.set) check_setting(setting);
   const std::optional<questions::Subject> described = described_subject(command, options.set);
+  scenario::Scenario started = described ? described->file : scenario::Scenario();
+  started.programs.command = described ? described->command : command;
+  note_secrets(started);
   std::optional<Probed> probed =
       described ? Probed{*described, {}, described->file.files} : probe_unknown(command, options);
   if (!probed) return {};

@@ -214,7 +214,7 @@ void TryPrinter::examined(const questions::Counterexample& failure, record::Exam
   if (failure.has_run)
     effort_of_reports_ += outputs_.keep_run_of(
         told, failure.smallest ? std::move(played) : Recorded(),
-        failure.smallest ? failure.smallest->thresholds : std::vector<search::Threshold>());
+        failure.smallest ? Shrinking{failure.original, failure.smallest->thresholds} : Shrinking());
 
   outputs_.say(fmt::format(
       "\nto accept this failure, add to the description:\n  [[known]]\n  signature = {}\n  why = "

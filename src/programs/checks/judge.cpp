@@ -11,6 +11,7 @@
 #include "programs/checks/old_signature.hpp"
 #include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -137,7 +138,8 @@ std::string entry_for(const Finding& finding, const scenario::Search& search) {
     if (search.known.contains(own)) return own;
   for (const auto& [signature, why] : search.known)
     if ((finding.lacks_frame() && has_signature(finding, signature)) ||
-        finding.old_signatures.contains(signature) || may_have_had(finding, signature))
+        finding.old_signatures.contains(signature) || may_have_had(finding, signature) ||
+        scenario::is_masked_form(signature, signature_of(finding)))
       return signature;
   return "";
 }

@@ -3,6 +3,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::checks {
 
@@ -15,6 +16,14 @@ bool has_signature(const measure::Finding& finding, std::string_view signature) 
   const std::string own = signature_of(finding);
   return own == signature ||
          (finding.lacks_frame() && signature.starts_with(own + std::string(kBeforeFrame)));
+}
+
+const measure::Finding* finding_with(std::string_view signature, std::span<const measure::Finding> findings,
+                                     std::optional<std::size_t> run) {
+  for (const measure::Finding& each : findings)
+    if (run.value_or(each.run) == each.run && scenario::is_masked_form(signature, signature_of(each)))
+      return &each;
+  return nullptr;
 }
 
 bool is_same_symptom(const measure::Finding& one, const measure::Finding& other) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -18,6 +19,11 @@ bool is_same_event(const measure::Finding& one, const measure::Finding& other);
 /// For any run: whether the finding is the bug with this signature. A crash whose stack is not known may be
 /// any crash of its kind.
 bool has_signature(const measure::Finding& finding, std::string_view signature);
+
+/// Returns the first finding with a signature that a user has written, or null. `run` limits the search to
+/// one run.
+const measure::Finding* finding_with(std::string_view signature, std::span<const measure::Finding> findings,
+                                     std::optional<std::size_t> run = {});
 
 /// For a control run: whether both findings show the same kind of trouble, whatever cause they name.
 bool is_same_symptom(const measure::Finding& one, const measure::Finding& other);

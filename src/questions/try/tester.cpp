@@ -106,7 +106,7 @@ void Tester::note_failure(Counterexample failure, record::Example example, bool 
     example.thresholds = {fmt::format("waiting does not help: it still fails after {} without faults",
                                       format_duration(*failure.waited))};
   }
-  example.scenario = toml_of(row, subject);
+  example.scenario = failure.original = toml_of(row, subject);
   example.may_shrink = failure.is_new() && failure.can_shrink && trial.has_virtual_time;
   const record::Example* const recorded = recorder.example_of(failure.bug);
   failure.is_examined = recorded != nullptr && !recorded->story.empty() && !recorded->thresholds.empty();

@@ -49,6 +49,7 @@ struct Counterexample {
   std::uint64_t work = 0;               ///< of the run that failed
   std::shared_ptr<const measure::Outcome> outcome = {};  ///< of that run, until the failure is examined
   std::string stem = {};                                 ///< of the signature
+  std::string original = {};                             ///< The scenario of the run that failed.
   bool can_shrink = true;
   bool has_run = true;  ///< false: the cluster did not form, so the scenario throws CannotRun
 

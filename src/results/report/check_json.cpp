@@ -68,6 +68,8 @@ Json object(const Check& check) {
 
 }  // namespace
 
-std::string to_json(const Checks& checks) { return json_text(array_of(checks.all, object)); }
+std::string to_json(const Checks& checks) {
+  return json_text(with_errors(array_of(checks.all, object), checks.missing));
+}
 
 }  // namespace hearsay::report

@@ -15,7 +15,7 @@ constexpr std::string_view kSlidePage = "the same picture as an HTML page";
 const std::vector<Format>& formats() {
   static const std::vector<Format> table = {
       {"json", "one object, or an array if there are several results",
-       [](const Results& results) { return to_json(results.results, results.several); }},
+       [](const Results& results) { return to_json(results.results, results.several, results.missing); }},
       {"csv", "one row per version (RFC 4180)",
        [](const Results& results) { return to_csv(results.results); }},
       {"junit", "JUnit XML, one test case per expectation", to_junit},

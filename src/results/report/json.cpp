@@ -209,10 +209,24 @@ std::string json_text(const Json& json) {
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + '\n';
 }
 
-std::string to_json(const std::vector<Result>& results, bool several) {
-  const Json all = array_of(results, result_object);
-  const Json& shown = several || results.size() != 1 ? all : all[0];
-  return json_text(shown);
+Json with_errors(Json array, const std::vector<Missing>& missing) {
+  for (const Missing& each : missing)
+    if (!each.why.empty())
+      array.push_back({{"schema", "hearsay/error/1"},
+                       {"scenario", each.scenario.name},
+                       {"file", each.scenario.file},
+                       {"verdict", "error"},
+                       {"error", each.why}});
+  return array;
+}
+
+std::string to_json(const Missing& missing) { return json_text(with_errors(Json::array(), {missing}).at(0)); }
+
+std::string to_json(const std::vector<Result>& results, bool several, const std::vector<Missing>& missing) {
+  Json all = with_errors(array_of(results, result_object), missing);
+  if (several || results.size() != 1) return json_text(all);
+  if (all.size() > 1) all[0]["error"] = all[1]["error"];  // A later run could not start.
+  return json_text(all[0]);
 }
 
 }  // namespace hearsay::report

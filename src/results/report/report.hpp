@@ -3,6 +3,7 @@
 // The formats in which users and scripts see results. Each format has its own file, and one line in the table
 // of formats.cpp.
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -52,8 +53,18 @@ using Format = FormatOf<Results>;
 /// json, csv, junit and markdown, in this order.
 const std::vector<Format>& formats();
 
-/// One result object. An array if several results were asked for, or if there is no result.
-std::string to_json(const std::vector<Result>& results, bool several = false);
+/// One result object. An array if several results were asked for, or if there is no result. Scenarios that
+/// could not run come last.
+std::string to_json(const std::vector<Result>& results, bool several = false,
+                    const std::vector<Missing>& missing = {});
+
+/// The object of a scenario that could not run.
+std::string to_json(const Missing& missing);
+
+/// A page that lists the scenarios of a suite. `files` has the files to link, by the index of a result.
+/// `path` is the file of the page.
+std::string index_page(const Results& results, const std::multimap<std::size_t, std::string>& files,
+                       const std::string& path);
 
 /// One row per version of every result, under a header line (RFC 4180): scenario, world, run, seed, version,
 /// end, published_ms, latency_ms (empty for lost and open), required, holding, learnings, sent, taken

@@ -30,4 +30,7 @@ nlohmann::ordered_json programs_object(const measure::Programs& programs, const 
 /// Has a key for each unit of loss. It is null if the nodes have no such traffic.
 nlohmann::ordered_json losses_object(const measure::Losses& losses);
 
+/// Appends an object to the array for each scenario that could not run.
+nlohmann::ordered_json with_errors(nlohmann::ordered_json array, const std::vector<Missing>& missing);
+
 }  // namespace hearsay::report

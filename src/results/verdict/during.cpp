@@ -26,6 +26,8 @@ std::optional<std::string> not_of_a_phase(const Condition& condition) {
       return "\"during\" does not work with faults: they count only while they last";
     case Metric::recovery:
       return "\"during\" does not work with recovery, which begins when all faults have healed";
+    case Metric::signature:
+      return "\"during\" does not work with \"absent\"";
     case Metric::figure:
       return fmt::format("\"during\" does not work with {}: it is measured over the whole run",
                          condition.figure->name);

@@ -5,6 +5,7 @@
 
 #include "base/check.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/checks/same_failure.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -85,6 +86,7 @@ const MessageField& message_field(const std::string& name) {
 Course course_of(const Condition& condition) {
   switch (condition.metric) {
     case Metric::lost:
+    case Metric::signature:
     case Metric::fault:
       return Course::rising;
     case Metric::messages:
@@ -128,6 +130,9 @@ std::optional<double> observed_fact(const Condition& condition, const Outcome& o
       return observed_staleness(condition.field, outcome.served->staleness);
     case Metric::figure:
       return observed_figure(condition, outcome);
+    case Metric::signature:
+      if (!outcome.programs) return {};
+      return checks::finding_with(condition.field, outcome.programs->findings) == nullptr ? 0 : 1;
     case Metric::commit_rate:
       break;
   }

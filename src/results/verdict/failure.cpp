@@ -10,7 +10,9 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -40,6 +42,9 @@ measure::Finding finding_for(const Condition& condition, const measure::Outcome&
     const std::vector<measure::Finding> all = outcome.programs->findings_of(condition.figure->name);
     return all.empty() ? measure::Finding() : all.front();
   }
+  if (condition.metric == Metric::signature && outcome.programs)
+    if (const measure::Finding* const own = checks::finding_with(condition.field, outcome.programs->findings))
+      return *own;
   if (is_about_loss(condition)) return first_loss(outcome);
   if (condition.metric != Metric::commit_latency || outcome.versions.empty()) return {};
   const auto slowest =
@@ -58,8 +63,11 @@ bool Failure::is_mistake() const {
 }
 
 std::string Failure::signature() const {
-  return (figure != nullptr || expectation.that.empty()) && is_mistake() ? checks::signature_of(finding)
-                                                                         : expectation.that;
+  return (figure != nullptr || expectation.that.empty() ||
+          expectation.condition.metric == Metric::signature) &&
+                 is_mistake()
+             ? checks::signature_of(finding)
+             : expectation.that;
 }
 
 std::string Failure::text() const {
@@ -117,6 +125,18 @@ std::vector<Failure> bugs_of(const scenario::Scenario& scenario, const measure::
 
 std::vector<Failure> failures_of(const scenario::Scenario& scenario, const measure::Outcome& outcome) {
   return failures_in(judge(scenario, outcome), scenario, outcome);
+}
+
+std::optional<Failure> failure_with(const std::string& signature, const scenario::Scenario& scenario,
+                                    const measure::Outcome& outcome) {
+  const std::vector<Failure> failures = failures_of(scenario, outcome);
+  for (const std::vector<Failure>& all : {bugs_among(failures, scenario, outcome), failures})
+    for (const Failure& each : all)
+      if (scenario::is_masked_form(signature, each.signature())) return each;
+  const measure::Finding* const finding = outcome.programs && !signature.empty()
+                                              ? checks::finding_with(signature, outcome.programs->findings)
+                                              : nullptr;
+  return finding == nullptr ? std::nullopt : std::optional(Failure{.expectation = {}, .finding = *finding});
 }
 
 }  // namespace hearsay::verdict

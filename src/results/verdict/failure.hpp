@@ -58,4 +58,8 @@ std::vector<Failure> bugs_of(const scenario::Scenario& scenario, const measure::
 /// Judges the outcome, and returns its failures.
 std::vector<Failure> failures_of(const scenario::Scenario& scenario, const measure::Outcome& outcome);
 
+/// Returns the failure or the warning with this signature, if the outcome has one.
+std::optional<Failure> failure_with(const std::string& signature, const scenario::Scenario& scenario,
+                                    const measure::Outcome& outcome);
+
 }  // namespace hearsay::verdict

@@ -10,6 +10,7 @@
 #include "results/verdict/during.hpp"
 #include "results/verdict/evidence.hpp"
 #include "results/verdict/judge_facts.hpp"
+#include "results/verdict/regression_test.hpp"
 #include "results/verdict/verdict.hpp"
 
 namespace hearsay::verdict {
@@ -105,7 +106,9 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
     judgement.reasons.push_back("not all was judged: " + why_no_version(outcome));
   if (outcome.programs && !outcome.programs->filter_error.empty())
     judgement.reasons.push_back("not all was judged: " + outcome.programs->filter_error);
-  if (outcome.programs && outcome.programs->unjudged_steps > 0)
+  const bool has_whole_run =
+      scenario::is_regression_test(scenario) && accept_known_failures(scenario, outcome, judgement);
+  if (outcome.programs && outcome.programs->unjudged_steps > 0 && !has_whole_run)
     judgement.reasons.push_back(
         fmt::format("not all was judged: the cluster could not go on, and {} came after that",
                     shown_count(outcome.programs->unjudged_steps, "step")));

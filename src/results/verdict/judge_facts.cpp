@@ -14,6 +14,7 @@
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
 #include "results/verdict/doubt.hpp"
 #include "results/verdict/during.hpp"
@@ -148,6 +149,7 @@ std::vector<Fact> by_run(const Scenario& scenario, std::size_t expectation, cons
 
 std::string seen(const Condition& condition, const Worst& worst) {
   const auto [least, greatest, value] = worst.fact;
+  if (condition.metric == Metric::signature) return value == 0 ? "it is absent" : "the bug is there";
   const bool is_range = worst.verdict == Verdict::inconclusive && least < greatest;
   if (!is_range) return "it is " + in_words(condition, value);
   return fmt::format("it is between {} and {}", in_words(condition, least), in_words(condition, greatest));
@@ -223,6 +225,10 @@ std::string apart(const Outcome& outcome, std::size_t run, double keys) {
 /// The first thing that programs did wrong, for a condition on programs. Of crashes, lines and the like, it
 /// also tells a few with other signatures.
 std::string first_finding(const Condition& condition, const Outcome& outcome, std::size_t run) {
+  if (condition.metric == Metric::signature && outcome.programs)
+    if (const measure::Finding* const own =
+            checks::finding_with(condition.field, outcome.programs->findings, run))
+      return ": " + own->text;
   if (condition.figure == nullptr || !outcome.programs) return "";  // early stores did not keep them
   const std::size_t most = condition.figure->may_mend ? 1 : 4;
   std::set<std::string> signatures;

@@ -64,6 +64,8 @@ class Translation {
         .set_text("start_within", "5m", where);
     Table tree;
     tree.set("cluster", Table().set("nodes", std::int64_t{nodes_}, where), where).set("nodes", nodes, where);
+    declare_secrets(tree, project_.outer());
+    conceal_secrets(tree);
     return {tree, notes()};
   }
 

@@ -84,7 +84,8 @@ std::vector<ServiceMount> mounts_of(const Yaml& service, const Project& project)
   for (const Yaml& entry : list_of(service["configs"]))
     all.push_back(given_file(entry, "configs", "/", project));
   for (const Yaml& entry : list_of(service["secrets"]))
-    all.push_back(given_file(entry, "secrets", "/run/secrets", project));
+    all.emplace_back(given_file(entry, "secrets", "/run/secrets", project))
+        .written.set("secret", true, entry.where);
   return all;
 }
 

@@ -51,8 +51,11 @@ std::string Project::name() const {
 }
 
 std::optional<std::string> Project::variable(const std::string& name) const {
-  if (const char* const value = std::getenv(name.c_str())) return value;
-  return of_file_.contains(name) ? std::optional(of_file_.at(name)) : std::nullopt;
+  const char* const inherited = std::getenv(name.c_str());
+  if (inherited == nullptr && !of_file_.contains(name)) return {};
+  std::string value = inherited != nullptr ? inherited : of_file_.at(name);
+  note_outer({name, value, {kFromEnvironment, (folder_ / ".env").lexically_normal()}});
+  return value;
 }
 
 std::filesystem::path Project::path_of(const std::string& written) const {

@@ -11,6 +11,7 @@
 
 #include "scenario/compose/variables.hpp"
 #include "scenario/compose/yaml.hpp"
+#include "scenario/secret_references.hpp"
 #include "scenario/tree.hpp"
 
 namespace hearsay::scenario::compose {
@@ -31,6 +32,10 @@ class Project {
   std::optional<std::string> variable(const std::string& name) const;
   const std::set<std::string>& unset() const { return unset_; }
 
+  /// The variables that were taken from the environment or from files. `variable` notes its own.
+  std::vector<OuterVariable> outer() const { return {outer_.begin(), outer_.end()}; }
+  void note_outer(OuterVariable variable) const { outer_.insert(std::move(variable)); }
+
   /// Returns a path of the file as one from the current folder.
   std::filesystem::path path_of(const std::string& written) const;
   std::string read(const Yaml& path) const { return read_(path_of(path.text), path.where); }
@@ -43,6 +48,7 @@ class Project {
   ReadFile read_;
   Variables of_file_;
   std::set<std::string> unset_;
+  mutable std::set<OuterVariable> outer_;
   std::size_t bytes_ = 0;
 };
 

@@ -56,8 +56,10 @@ Table environment_of(const Yaml& service, const Project& project) {
     if (std::error_code error; entry["required"] && !is_true(entry["required"]) &&
                                !std::filesystem::exists(project.path_of(text_of(path)), error))
       continue;
-    for (const auto& [name, value] : variables_in(project.read(path), project.path_of(path.text), lookup))
+    for (const auto& [name, value] : variables_in(project.read(path), project.path_of(path.text), lookup)) {
       all[name] = value;
+      project.note_outer({name, value, {project.path_of(path.text), kFromEnvironment}});
+    }
   }
   for (const Yaml& entry : entries_of(service["environment"])) {
     const std::size_t sign = entry ? std::string::npos : entry.key.find('=');
@@ -83,15 +85,9 @@ std::string restart_policy_of(const Yaml& service) {
                                                     : "always";
 }
 
-/// Quotes a word without backslashes, so that it also runs in an image that has no shell. Two quotes after
-/// each brace keep it from beginning a placeholder.
 std::string literal_word(const std::string& word) {
   static const Pattern plain(R"(^[\w/.:=@,+-]+$)");
-  if (plain.is_in(word)) return word;
-  std::string quoted = "'";
-  for (const char letter : word)
-    quoted += letter == '\'' ? R"('"'"')" : letter == '{' ? "{''" : std::string(1, letter);
-  return quoted + '\'';
+  return plain.is_in(word) ? word : '\'' + for_single_quotes(word) + '\'';
 }
 
 }  // namespace
@@ -188,6 +184,13 @@ Node invariant_of_health(const std::vector<std::string>& test, const Location& w
   if (test.front() == "CMD-SHELL") words.insert(words.begin(), {"/bin/sh", "-c"});
   std::ranges::transform(words, words.begin(), literal_word);
   return {where, Table().set_text("run", fmt::format("{}", fmt::join(words, " ")), where)};
+}
+
+std::string for_single_quotes(const std::string& text) {
+  std::string escaped;
+  for (const char letter : text)
+    escaped += letter == '\'' ? R"('"'"')" : letter == '{' ? "{''" : std::string(1, letter);
+  return escaped;
 }
 
 }  // namespace hearsay::scenario::compose

@@ -67,6 +67,8 @@ struct MountKeys : KeysOfTable {
       add("shared", plain_text("data"),
           {"all mounts with this name show the same folder, which loses no power", "none"});
   TypedKey<bool> temporary = add("temporary", yes_or_no(), {"it is empty at each start", "false"});
+  TypedKey<bool> secret =
+      add("secret", yes_or_no(), {"summaries mask the text of this file", "true below /run/secrets"});
 };
 
 }  // namespace hearsay::scenario

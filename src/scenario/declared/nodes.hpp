@@ -277,6 +277,10 @@ struct NodesKeys : KeysOfTable {
       add("start_within", duration(1, "10s"),
           {"how long a node may take to answer \"init\", or servers to form a cluster",
            format_duration(plain().programs.start_within) + "; 1m for servers"});
+  DeclaredKey secrets = add("secrets", "a table such as { API_TOKEN = [\"environment\", \".env\"] }",
+                            {"where to find each variable that a text names as <secret:API_TOKEN>: in the "
+                             "environment, or in files of variables",
+                             "none"});
   TypedKey<Duration> hangs_after = add("hangs_after", duration(1, "1m"),
                                        {"the processor time after which a node that does not rest hangs",
                                         format_duration(plain().programs.hangs_after)});

@@ -145,6 +145,10 @@ struct RunKeys : KeysOfTable {
   TypedKey<std::int64_t> exact_seed =
       add("exact_seed", whole_number(0, kNoBound, 7),
           {"with this seed, each range in \"at\", \"for\" and \"until\" gives its lowest value", "none"});
+  TypedKey<Duration> stretch = add("stretch", duration(1, "1m"),
+                                   {"most runs after the one with \"exact_seed\" have longer faults, and "
+                                    "some have faults of at least this length",
+                                    "none"});
 };
 
 struct ClientsKeys : KeysOfTable {
@@ -209,12 +213,17 @@ struct ExpectKeys : KeysOfTable {
   ExpectKeys() : KeysOfTable("expect", true) {}
 
   TypedKey<Text> that = add("that", placed_text("commit_rate >= 99%"),
-                            {"what must hold; required without \"after_heal\"", "none"});
+                            {"what must hold; required without \"after_heal\" or \"absent\"", "none"});
   DeclaredKey during = add("during", "the name of a fault, or \"warmup\" or \"settle\" if [run] sets them",
                            {"judge only the versions and messages of this phase", "the whole run"});
   TypedKey<Duration> after_heal =
       add("after_heal", duration(0, "10s"),
           {"the cluster must recover within this time after the faults heal; in place of \"that\"", "none"});
+  TypedKey<std::string> absent =
+      add("absent", plain_text("never-merges: while it ran"),
+          {"no failure and no warning may have this signature; in place of \"that\". The scenario is then a "
+           "regression test, which accepts other [[known]] failures",
+           "none"});
   TypedKey<std::string> severity = add("severity", choice({"fail", "warn"}),
                                        {"fail: a miss fails the run; warn: a miss is only shown", "fail"});
   DeclaredKey confidence = add("confidence", "", {.is_retired = true});

@@ -1,0 +1,26 @@
+#include "cli/output/secrets.hpp"
+
+#include <algorithm>
+
+#include "scenario/secrets.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+std::vector<std::string>& secrets_of_command() {
+  static std::vector<std::string> all;
+  return all;
+}
+
+}  // namespace
+
+void note_secrets(const scenario::Scenario& scenario) {
+  std::vector<std::string>& all = secrets_of_command();
+  for (std::string& secret : scenario::secrets_of(scenario))
+    if (std::ranges::count(all, secret) == 0) all.push_back(std::move(secret));
+  std::ranges::stable_sort(all, std::greater(), &std::string::size);
+}
+
+const std::vector<std::string>& noted_secrets() { return secrets_of_command(); }
+
+}  // namespace hearsay::cli

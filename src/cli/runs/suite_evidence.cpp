@@ -1,0 +1,123 @@
+#include "cli/runs/suite_evidence.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "cli/output/kept_run.hpp"
+#include "cli/output/own_folder.hpp"
+#include "cli/output/secrets.hpp"
+#include "results/report/masking.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+bool runs_programs(const scenario::Scenario& scenario) { return !scenario.programs.command.empty(); }
+
+/// Returns the result of one of the runs, whose scenario makes only that run.
+report::Result result_of_one(const report::Result& all, const measure::Outcome& run) {
+  if (all.outcome.runs == 1 && !all.scenario.run.repeat) return all;
+  report::Result one = {all.scenario, run, {}, all.command, {}, all.program};
+  scenario::set_seed(one.scenario, run.seed);
+  scenario::Table tree = *all.scenario.written;
+  tree.set("seed", static_cast<std::int64_t>(run.seed)).table_at("run").erase("repeat");
+  one.scenario.written = std::make_shared<const scenario::Table>(std::move(tree));
+  one.judgement = verdict::judge(one.scenario, run);
+  return one;
+}
+
+}  // namespace
+
+bool lies_in(const std::string& file, const std::string& folder) {
+  std::error_code error;
+  const std::filesystem::path path = std::filesystem::relative(file, folder, error);
+  return !path.empty() && *path.begin() != "..";
+}
+
+SuiteEvidence::SuiteEvidence(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options)
+    : options_(options),
+      is_suite_(scenarios.size() > 1),
+      has_programs_(std::ranges::any_of(scenarios, runs_programs)) {
+  if (is_suite_ && options.wants_page() && !folder_of_pages().empty())
+    if (const std::string why = why_no_own_folder(folder_of_pages()); !why.empty())
+      throw InputError(fmt::format("--html: the pages of the scenarios need the folder {}, but {}",
+                                   folder_of_pages(), why));
+  if (is_suite_ && has_programs_ && !options.keep.empty())
+    fill_own_folder(options.keep, {}, Subfolders::replace);
+}
+
+runner::Run SuiteEvidence::recording(runner::Run run, const scenario::Scenario& scenario) {
+  recorded_ = {};
+  if (runs_programs(scenario) && (options_.wants_page() || !options_.keep.empty()))
+    return recording_worst(std::move(run), recorded_);
+  return options_.wants_page() ? cli::recording(std::move(run), scenario.seed, recorded_) : run;
+}
+
+std::string SuiteEvidence::unique_name(const scenario::Scenario& scenario) {
+  static const scenario::Pattern odd(R"([\x00-\x20\x7f]|^\.)");
+  const std::string stem = odd.replaced(std::filesystem::path(scenario.file).stem().string(), "-");
+  std::string name = stem;
+  for (int number = 2; !names_.insert(name).second; ++number) name = fmt::format("{}-{}", stem, number);
+  return name;
+}
+
+/// It is empty if the index goes to no regular file.
+std::string SuiteEvidence::folder_of_pages() const {
+  const std::size_t html = report::formats().size();
+  return options_.outputs.is_regular(html)
+             ? std::filesystem::path(options_.outputs.file_of(html)).replace_extension().string() + "-pages"
+             : "";
+}
+
+void SuiteEvidence::add(std::size_t index, const report::Result& result) {
+  const Recorded recorded = std::exchange(recorded_, {});
+  if (!recorded.outcome) return;
+  const std::string name = unique_name(result.scenario);
+  if (options_.wants_page()) {
+    report::Result shown = result;
+    scenario::set_seed(shown.scenario, recorded.outcome->seed);
+    pages_[name + ".html"] = page_of(shown, recorded);
+    linked_pages_.emplace(index, fmt::format("{}/{}.html", folder_of_pages(), name));
+  }
+  if (options_.keep.empty() || !runs_programs(result.scenario) || recorded.outcome->interrupted ||
+      (is_suite_ && result.judgement.verdict == verdict::Verdict::pass))
+    return;
+  const std::string folder = is_suite_ ? subfolder_of_run(options_.keep, name)
+                                       : folder_for_run_of(result.scenario.file, options_.keep);
+  report::Result one = result_of_one(result, *recorded.outcome);
+  if (result.outcome.runs > 1) one.command = command_to_run(folder + '/' + kScenarioFile);
+  keep_run(folder, scenario::to_toml(*one.scenario.written), one, recorded);
+  for (const char* const file : {"/page.html", "/report.md"}) kept_files_.emplace(index, folder + file);
+  options_.outputs.say_line(
+      fmt::format("{1} are in {0}; open {0}/page.html", folder,
+                  result.outcome.runs == 1
+                      ? "its logs, messages and scenario"
+                      : fmt::format("the logs, messages and scenario of seed {}", one.scenario.seed)));
+}
+
+void SuiteEvidence::add_error(const scenario::Scenario& scenario, const std::string& why) try {
+  if (options_.keep.empty() || !runs_programs(scenario) || lies_in(scenario.file, options_.keep) ||
+      (!is_suite_ && !kept_files_.empty()))
+    return;
+  fill_own_folder(is_suite_ ? subfolder_of_run(options_.keep, unique_name(scenario)) : options_.keep,
+                  {{"error.txt", report::masked(why, noted_secrets()) + '\n'}});
+} catch (const CannotRun& error) {
+  complain(fmt::format("{}\n", error.what()));
+}
+
+std::string SuiteEvidence::finish(const report::Results& results) {
+  const auto index_at = [&](const std::string& path, const auto& files) {
+    return report::masked(report::index_page(results, files, path), noted_secrets());
+  };
+  if (is_suite_ && has_programs_ && !options_.keep.empty())
+    fill_own_folder(options_.keep, {{"index.html", index_at(options_.keep + "/index.html", kept_files_)}});
+  if (!options_.wants_page()) return "";
+  if (!is_suite_ && !pages_.empty()) return std::move(pages_.begin()->second);
+  if (is_suite_ && !folder_of_pages().empty()) fill_own_folder(folder_of_pages(), std::move(pages_));
+  return index_at(options_.outputs.file_of(report::formats().size()), linked_pages_);
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,48 @@
+// What `run` leaves with --keep and --html: the run of each scenario that says most, and an index for a
+// suite.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "cli/output/recorded.hpp"
+#include "cli/runs/suite.hpp"
+
+namespace hearsay::cli {
+
+class SuiteEvidence {
+ public:
+  /// Both must outlive this object. For a suite, it removes what an earlier command has kept.
+  SuiteEvidence(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options);
+
+  /// Wraps the runs of the next scenario.
+  runner::Run recording(runner::Run run, const scenario::Scenario& scenario);
+
+  /// Takes the recorded run of the result with this index. Throws CannotRun.
+  void add(std::size_t index, const report::Result& result);
+  /// Keeps the error of a scenario that could not run, in the place of older logs.
+  void add_error(const scenario::Scenario& scenario, const std::string& why);
+
+  /// Writes the pages of a suite, and returns the text for --html.
+  std::string finish(const report::Results& results);
+
+ private:
+  std::string unique_name(const scenario::Scenario& scenario);
+  std::string folder_of_pages() const;
+
+  const RunOptions& options_;
+  bool is_suite_;
+  bool has_programs_;
+  Recorded recorded_;
+  std::set<std::string> names_;
+  std::map<std::string, std::string> pages_;  // by the names of their files
+  std::multimap<std::size_t, std::string> linked_pages_;
+  std::multimap<std::size_t, std::string> kept_files_;
+};
+
+/// Whether a file lies in a folder, or below it.
+bool lies_in(const std::string& file, const std::string& folder);
+
+}  // namespace hearsay::cli

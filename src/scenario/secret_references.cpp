@@ -1,0 +1,187 @@
+#include "scenario/secret_references.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cstdlib>
+#include <functional>
+#include <map>
+
+#include "base/text.hpp"
+#include "scenario/compose/service.hpp"
+#include "scenario/compose/variables.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/secrets.hpp"
+
+namespace hearsay::scenario {
+namespace {
+
+constexpr const char* kKeyOfSecrets = "secrets";
+constexpr std::size_t kUnmistakable = 8;  // A secret of this length is not a part of another word by chance.
+
+std::optional<std::string> inherited_variable(const std::string& name) {
+  const char* const value = std::getenv(name.c_str());
+  return value == nullptr ? std::nullopt : std::optional<std::string>(value);
+}
+
+std::optional<std::string> value_from(const std::vector<std::string>& sources, const std::string& name) {
+  for (const std::string& source : sources)
+    if (source == kFromEnvironment) {
+      if (std::optional<std::string> value = inherited_variable(name)) return value;
+    } else if (const compose::Variables all =
+                   compose::variables_in(text_of_secret_file(source), source, inherited_variable);
+               all.contains(name)) {
+      return all.at(name);
+    }
+  return {};
+}
+
+/// Returns the value of each entry. A key such as "TOKEN/2" names a second variable TOKEN, from other
+/// sources.
+std::map<std::string, std::string> secrets_by_key(const Table& tree) {
+  const Member* const nodes = tree.find("nodes");
+  const Member* const listed = nodes == nullptr || nodes->node.as<Table>() == nullptr
+                                   ? nullptr
+                                   : nodes->node.as<Table>()->find(kKeyOfSecrets);
+  if (listed == nullptr) return {};
+  const Table* const table = listed->node.as<Table>();
+  if (table == nullptr ||
+      !std::ranges::all_of(table->members, [](const Member& each) { return each.node.is_array_of<Text>(); }))
+    fail(listed->node.where, R"("secrets" must be a table such as { API_TOKEN = ["environment", ".env"] })");
+  std::map<std::string, std::string> all;
+  for (const Member& entry : table->members) {
+    const std::string name = entry.key.substr(0, entry.key.find('/'));
+    std::vector<std::string> sources;
+    for (const Node& source : *entry.node.as<Array>()) sources.push_back(source.as<Text>()->text);
+    const std::optional<std::string> value = value_from(sources, name);
+    if (!value)
+      fail(entry.where,
+           fmt::format(
+               "the secret {} is missing, and this file does not hold its value; set it in one of these: {}",
+               name, fmt::join(sources, ", ")));
+    all[entry.key] = *value;
+  }
+  return all;
+}
+
+struct SecretSpelling {
+  std::string reference;
+  std::string text;
+};
+
+/// A healthcheck has a secret in quotes, and a command may split one into words. Longer texts come first.
+std::vector<SecretSpelling> spellings_in(const Table& tree) {
+  static const Pattern word(R"([^\s"'\\]+)");
+  std::vector<SecretSpelling> all;
+  for (const auto& [key, value] : secrets_by_key(tree)) {
+    all.push_back({fmt::format("<secret:{}>", key), value});
+    all.push_back({fmt::format("<secret:{}:quoted>", key), compose::for_single_quotes(value)});
+    const std::vector<std::string_view> words = word.all_in(value);
+    for (std::size_t i = 0; i < words.size(); ++i)
+      if (words[i].size() >= kLeastSecret)
+        all.push_back({fmt::format("<secret:{}:{}>", key, i + 1), std::string(words[i])});
+  }
+  std::ranges::stable_sort(all, std::greater(), [](const SecretSpelling& each) { return each.text.size(); });
+  return all;
+}
+
+/// Calls `visit` for each text that reaches a program, with the key of that text.
+void for_each_text(Node& node, std::string_view key, bool reaches_program,
+                   const std::function<void(std::string_view key, Text&)>& visit) {
+  static const Pattern of_program(
+      "^(?:command|env|args|entrypoint|text|run|http|send|stdin|body|headers|values|files)$");
+  if (auto* const text = std::get_if<Text>(&node.value); text != nullptr && reaches_program)
+    visit(key, *text);
+  if (auto* const array = std::get_if<Array>(&node.value))
+    for (Node& each : *array) for_each_text(each, key, reaches_program, visit);
+  if (auto* const table = std::get_if<Table>(&node.value))
+    for (Member& each : table->members)
+      for_each_text(each.node, each.key, reaches_program || of_program.is_in(each.key), visit);
+}
+
+/// Replaces one side of each spelling by the other, in one pass. A short text must be a whole word.
+std::string respelled(std::string_view text, const std::vector<SecretSpelling>& all,
+                      std::string SecretSpelling::*from, std::string SecretSpelling::*to) {
+  const auto is_of_word = [&](std::size_t at) {
+    return at < text.size() &&
+           (std::isalnum(static_cast<unsigned char>(text[at])) != 0 || text[at] == '-' || text[at] == '_');
+  };
+  std::string result;
+  for (std::size_t at = 0; at < text.size();) {
+    const auto found = std::ranges::find_if(all, [&](const SecretSpelling& each) {
+      const std::size_t size = (each.*from).size();
+      return size > 0 && text.substr(at).starts_with(each.*from) &&
+             (size >= kUnmistakable || (!is_of_word(at - 1) && !is_of_word(at + size)));
+    });
+    result += found == all.end() ? text.substr(at, 1) : (*found).*to;
+    at += found == all.end() ? 1 : ((*found).*from).size();
+  }
+  return result;
+}
+
+}  // namespace
+
+void declare_secrets(Table& tree, const std::vector<OuterVariable>& variables) {
+  std::vector<std::string> by_use;
+  std::string arguments;
+  for_each_text(tree.find("nodes")->node, "", false, [&](std::string_view key, const Text& text) {
+    std::ranges::move(secrets_in_variable(key, text.text), std::back_inserter(by_use));
+    if (key == "args" || key == "entrypoint") arguments += ' ' + text.text;
+  });
+  std::ranges::move(secrets_in(arguments), std::back_inserter(by_use));
+  for (const Node& group : *tree.table_at("nodes").find("group")->node.as<Array>())
+    if (const Member* const mounts = group.as<Table>()->find("container")->node.as<Table>()->find("mounts");
+        mounts != nullptr && mounts->node.is_array_of<Table>())
+      for (const Node& mount : *mounts->node.as<Array>())
+        if (const Table& keys = *mount.as<Table>();
+            keys.find("secret") != nullptr && keys.find_text("text") != nullptr)
+          by_use.push_back(keys.find_text("text")->text);
+
+  std::map<std::string, int> uses;
+  for (const OuterVariable& variable : variables) {
+    const auto has_it = [&](const std::string& secret) {
+      return secret == variable.value ||
+             (variable.value.size() >= kUnmistakable && secret.find(variable.value) != std::string::npos);
+    };
+    if (variable.value.empty() ||
+        (secrets_in_variable(variable.name, variable.value).empty() && std::ranges::none_of(by_use, has_it)))
+      continue;
+    // A line of a file may be built from the variables of another one. Those have their own references.
+    if (value_from(variable.sources, variable.name) != variable.value) continue;
+    Array sources;
+    for (const std::string& source : variable.sources) sources.push_back({{}, Text{source, {}}});
+    const int number = ++uses[variable.name];
+    tree.table_at("nodes")
+        .table_at(kKeyOfSecrets)
+        .set(number == 1 ? variable.name : fmt::format("{}/{}", variable.name, number), std::move(sources));
+  }
+}
+
+void conceal_secrets(Table& tree) {
+  const std::vector<SecretSpelling> all = spellings_in(tree);
+  if (all.empty()) return;
+  for_each_text(tree.find("nodes")->node, "", false, [&](std::string_view, Text& text) {
+    if (std::string concealed = respelled(text.text, all, &SecretSpelling::text, &SecretSpelling::reference);
+        concealed != text.text)
+      text.concealed = std::move(concealed);
+  });
+}
+
+void reveal_secrets(Table& tree) {
+  const std::vector<SecretSpelling> all = spellings_in(tree);
+  if (all.empty()) return;
+  for_each_text(tree.find("nodes")->node, "", false, [&](std::string_view, Text& text) {
+    if (std::string plain = respelled(text.text, all, &SecretSpelling::reference, &SecretSpelling::text);
+        text.concealed.empty() && plain != text.text)
+      text.concealed = std::exchange(text.text, std::move(plain));
+  });
+}
+
+std::vector<std::string> referenced_secrets(const Table& tree) {
+  std::vector<std::string> values;
+  for (auto& [key, value] : secrets_by_key(tree)) values.push_back(std::move(value));
+  return values;
+}
+
+}  // namespace hearsay::scenario

@@ -1,0 +1,137 @@
+#include "scenario/stretch.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+namespace hearsay::scenario {
+namespace {
+
+constexpr const char* kDowntime = "restart_after";
+
+struct Stretch {
+  double factor = 1;
+  bool is_full = false;  ///< Each fault also lasts at least as long as `run.stretch` says.
+  bool moves_writes =
+      false;  ///< The last write keeps its place among the steps. Otherwise all writes keep their times.
+};
+
+// Some bugs need a step between two timeouts, so the factors lie close together.
+constexpr auto kStretches = std::to_array<Stretch>({{},
+                                                    {4, true, true},
+                                                    {2, false, true},
+                                                    {},
+                                                    {1, true},
+                                                    {2},
+                                                    {},
+                                                    {3, false, true},
+                                                    {1.4, false, true},
+                                                    {}});
+
+/// Returns 0 for a fault that repeats, or that has no end.
+Duration span_of(const Fault& fault) {
+  if (fault.window.every != 0) return 0;
+  return fault.window.length != kNever ? fault.window.length : longest_downtime(fault).value_or(0);
+}
+
+void lengthen(Fault& fault, Duration more) {
+  if (more == 0) return;
+  if (fault.window.length != kNever) {
+    fault.window.length += more;
+  } else if (auto* const fixed = std::get_if<Duration>(&fault.parameters.at(kDowntime))) {
+    *fixed += more;
+  } else if (auto& range = std::get<DurationModel>(fault.parameters.at(kDowntime)); range.high != kNever) {
+    range.low += more;
+    range.high += more;
+  }
+}
+
+class StretchedTime {
+ public:
+  StretchedTime(const std::vector<Fault>& faults, double factor, Duration least) {
+    for (const Fault& fault : faults)
+      spans_.insert({{fault.window.at, {}}, {fault.window.at + span_of(fault), {}}});
+    const auto extra = [factor](const Span& span) {
+      return static_cast<Duration>((factor - 1) * static_cast<double>(span.length) / kMillisecond) *
+             kMillisecond;
+    };
+    for (auto span = spans_.begin(); span != spans_.end() && std::next(span) != spans_.end(); ++span) {
+      span->second.length = std::next(span)->first - span->first;
+      if (span->second.length >= kSecond) span->second.more = extra(span->second);
+    }
+    for (const Fault& fault : faults) {
+      if (span_of(fault) == 0) continue;
+      Span& longest = std::ranges::max_element(spans_.find(fault.window.at),
+                                               spans_.find(fault.window.at + span_of(fault)), {},
+                                               [](const auto& each) { return each.second.length; })
+                          ->second;
+      longest.more = std::max({longest.more, extra(longest), least - span_of(fault)});
+    }
+  }
+
+  /// Returns how much later an instant comes.
+  Duration shift_of(Tick time) const {
+    Duration shift = 0;
+    for (const auto& [begin, span] : spans_)
+      if (span.more > 0)
+        shift += static_cast<Duration>(
+            static_cast<double>(span.more) *
+            std::clamp(static_cast<double>(time - begin) / static_cast<double>(span.length), 0.0, 1.0));
+    return shift;
+  }
+
+  Tick last_step() const { return spans_.empty() ? 0 : spans_.rbegin()->first; }
+
+ private:
+  struct Span {
+    Duration length = 0;
+    Duration more = 0;
+  };
+  std::map<Tick, Span> spans_;  // The key is the start of a span.
+};
+
+}  // namespace
+
+void apply_stretch(Scenario& scenario) {
+  constexpr Duration kUsualEnding = 30 * kSecond;
+  Run& run = scenario.run;
+  if (!run.stretch || !run.exact_seed) return;
+  const Stretch& stretch = kStretches.at((scenario.seed - *run.exact_seed) % kStretches.size());
+  if (stretch.factor == 1 && !stretch.is_full) return;
+  const StretchedTime time(scenario.faults, stretch.factor, stretch.is_full ? *run.stretch : 0);
+  run.unstretched = std::make_shared<const Scenario>(scenario);
+  for (Fault& fault : scenario.faults) {
+    const Duration shift = time.shift_of(fault.window.at);
+    lengthen(fault, time.shift_of(fault.window.at + span_of(fault)) - shift);
+    fault.window.at += shift;
+  }
+  if (const auto writes = static_cast<Duration>(scenario.publish.versions);
+      stretch.moves_writes && writes > 0)
+    scenario.publish.interval +=
+        time.shift_of(writes * scenario.publish.interval) / writes / kMillisecond * kMillisecond;
+  const Tick last = time.last_step();
+  if (!scenario.programs.server) {
+    scenario.publish.deadline += time.shift_of(last);
+    return;
+  }
+  // A bug may also come a timeout after the last step.
+  const Duration ending = std::max<Duration>(run.length - last, 0) + kUsualEnding;
+  run.length = last + time.shift_of(last) +
+               static_cast<Duration>(stretch.factor * static_cast<double>(ending)) - kUsualEnding;
+}
+
+void undo_stretch(Scenario& scenario) {
+  const std::shared_ptr<const Scenario> before = std::exchange(scenario.run.unstretched, nullptr);
+  if (before == nullptr) return;
+  scenario.run.length = before->run.length;
+  scenario.publish.interval = before->publish.interval;
+  scenario.publish.deadline = before->publish.deadline;
+  for (Fault& fault : scenario.faults)
+    if (const auto same = std::ranges::find(before->faults, fault.name, &Fault::name);
+        same != before->faults.end()) {
+      fault.window = same->window;
+      if (same->has(kDowntime)) fault.parameters.insert_or_assign(kDowntime, same->parameters.at(kDowntime));
+    }
+}
+
+}  // namespace hearsay::scenario

@@ -1,0 +1,114 @@
+// `check` sees every result of a run get worse.
+
+#include "results/verdict/results.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+
+#include "programs/checks/kinds.hpp"
+#include "tests/verdict/samples.hpp"
+
+namespace hearsay::verdict {
+namespace {
+
+using Shown = std::function<void(std::uint32_t run, measure::Programs& found)>;
+using Subjects = std::map<std::string, Verdict>;
+
+measure::Outcome fifty_runs(const Shown& show) {
+  measure::Outcome all;
+  for (std::uint32_t run = 0; run < 50; ++run) {
+    measure::Outcome one = outcome_of(10, 0);
+    show(run, one.programs.emplace());
+    run == 0 ? void(all = one) : measure::merge(all, std::move(one));
+  }
+  return all;
+}
+
+Subjects not_passing(const Figures& before, const measure::Outcome& now) {
+  Subjects all;
+  for (const Change& change : changes(before, expecting({}), now, 1e-5))
+    if (change.worse || change.unsure)
+      all[change.subject] = change.worse ? Verdict::fail : Verdict::inconclusive;
+  return all;
+}
+
+Subjects not_passing(const Shown& before, const Shown& now) {
+  return not_passing(figures_of(expecting({}), fifty_runs(before)), fifty_runs(now));
+}
+
+/// The first three runs have the value `of_few`.
+Shown measuring(std::string_view figure, std::int64_t usual, std::optional<std::int64_t> of_few = {}) {
+  return [=](std::uint32_t run, measure::Programs& found) {
+    found.measure(figure).add(run < 3 ? of_few.value_or(usual) : usual);
+  };
+}
+
+Shown warning_of(const std::string& kind) {
+  return [=](std::uint32_t, measure::Programs& found) { found.add("", {.flaw = {kind}}); };
+}
+
+TEST(AllResults, EachFigureInTheTableOfChecksCanGetWorse) {
+  for (const checks::Kind& kind : checks::kinds())
+    for (const checks::Figure& figure : kind.figures) {
+      if (figure.meaning.empty()) continue;  // It only serves another figure.
+      const std::string name(figure.name);
+      const std::int64_t good = figure.counts_findings() ? 0 : 2 * kSecond;
+      const std::int64_t bad = figure.counts_findings() ? 1 : 20 * kSecond;
+      EXPECT_EQ(not_passing(measuring(name, good), measuring(name, bad)), (Subjects{{name, Verdict::fail}}));
+      EXPECT_EQ(not_passing(measuring(name, good), measuring(name, good, bad)),
+                (Subjects{{name, Verdict::inconclusive}}));
+      EXPECT_EQ(not_passing(measuring(name, bad), measuring(name, good)), Subjects()) << name;
+    }
+}
+
+TEST(AllResults, ANewWarningIsWorse_UnlessAFixHasUncoveredIt) {
+  EXPECT_EQ(not_passing(measuring("crashes", 0), warning_of("slow")), (Subjects{{"slow", Verdict::fail}}));
+  EXPECT_EQ(not_passing(warning_of("slow"), warning_of("slow")), Subjects());
+  EXPECT_EQ(not_passing(warning_of("islands"), warning_of("slow")), Subjects());
+}
+
+TEST(AllResults, ARunThatDoesNotJudgeAFigureHidesNoOtherRun) {
+  const auto but_one = [](Duration time) {
+    return [=](std::uint32_t run, measure::Programs& found) {
+      if (run != 7) found.measure("data_recovery").add(time);
+    };
+  };
+  EXPECT_EQ(not_passing(but_one(0), but_one(kMinute)), (Subjects{{"data_recovery", Verdict::fail}}));
+}
+
+TEST(AllResults, ALongerRunMaySendMoreInProportion) {
+  const auto sending = [](std::int64_t bytes, Duration time) {
+    return [=](std::uint32_t, measure::Programs& found) {
+      found.measure("bytes_since_fault").add(bytes);
+      found.measure("time_since_fault").add(time);
+    };
+  };
+  EXPECT_EQ(not_passing(sending(1'000, kMinute), sending(4'000, 4 * kMinute)), Subjects());
+  EXPECT_EQ(not_passing(sending(1'000, kMinute), sending(40'000, 4 * kMinute)),
+            (Subjects{{"bytes_since_fault", Verdict::fail}}));
+}
+
+TEST(AllResults, AFewVerySlowCommitsAreNoPass) {
+  const measure::Outcome before = fifty_runs(measuring("crashes", 0));
+  measure::Outcome now = before;
+  for (const std::size_t version : {5U, 105U, 205U}) now.versions.at(version).committed += 20 * kSecond;
+  EXPECT_EQ(not_passing(figures_of(expecting({}), before), now),
+            (Subjects{{"commit_latency.max", Verdict::inconclusive}}));
+}
+
+TEST(AllResults, WhatAnOldBaselineLacksIsNamed_AndIsNoAlarm) {
+  Figures old = figures_of(expecting({}), fifty_runs(measuring("crashes", 0)));
+  old.findings.reset();
+  old.slowest.clear();
+  const measure::Outcome now = fifty_runs([](std::uint32_t run, measure::Programs& found) {
+    measuring("islands", 1)(run, found);
+    warning_of("islands")(run, found);
+  });
+  EXPECT_EQ(not_passing(old, now), Subjects());
+  EXPECT_THAT(lacking_results(old, now), ::testing::Contains("islands"));
+}
+
+}  // namespace
+}  // namespace hearsay::verdict
