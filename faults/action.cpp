@@ -67,6 +67,7 @@ std::string drawn_timed_action(const Draw& draw, const Stage& stage) {
 
 /// Each run leaves out a random half of the actions, so that one with a plain bug does not end them all.
 std::string drawn_action(const Draw& draw, const Stage& stage) {
+  if (!stage.action.empty()) return keys_of_action(std::string(stage.action), draw, stage, false);
   std::vector<std::string_view> names = plain_actions(stage);
   const auto is_left_out = [half = Draw(Key(stage.run, "actions"))](std::string_view name) {
     return half.one_in(2, name);
@@ -84,7 +85,8 @@ std::vector<Drawing> drawings_of_action() {
        .fits = [](const Stage& stage) { return !plain_actions(stage).empty(); },
        .weight = 4,
        .least_nodes = 1,
-       .has_length = false},
+       .has_length = false,
+       .is_simple = true},
       {.name = "timed action",
        .noun = "an action",
        .keys = drawn_timed_action,

@@ -89,6 +89,8 @@ struct Stage {
   bool is_durable = false;          ///< the user says that versions survive a kill
   std::optional<NodeId> peer = {};  ///< the steps of a burst often have this as their second node
   std::uint64_t run = 0;            ///< the seed of the run
+  bool wants_simple = false;        ///< The step must hit only the focus, in the plainest way.
+  std::string_view action = {};     ///< The step must be this action, if it is not empty.
 
   /// All nodes in a random order, but the focus first.
   std::vector<NodeId> order(const Draw& draw) const {
@@ -102,6 +104,7 @@ struct Stage {
   /// The key "nodes": the focus alone; or mostly that, but also two nodes, all, or one with a role.
   std::string one() const { return fmt::format("nodes = {}", focus); }
   std::string some(const Draw& draw) const {
+    if (wants_simple) return one();
     const std::uint64_t which = draw.number("some", 1, 8);
     if (which > 6 && program.server && !program.server->roles.empty()) {
       const scenario::Asks& roles = program.server->roles;
@@ -159,6 +162,7 @@ struct Drawing {
 
   /// Many programs crash at once under it, which would hide their other bugs. So the first runs leave it out.
   bool crashes_many_programs = false;
+  bool is_simple = false;  ///< It is about one node, and the search covers all pairs of such ways.
 };
 
 }  // namespace hearsay::faults

@@ -67,7 +67,8 @@ std::vector<Drawing> drawings_of_drop() {
        .keys = [](const Draw&,
                   const Stage& stage) { return fmt::format("probability = \"100%\"\nto = {}", stage.focus); },
        .fits = [](const Stage& stage) { return stage.program.server.has_value(); },
-       .is_narrow = true}};
+       .is_narrow = true,
+       .is_simple = true}};
 }
 
 }  // namespace

@@ -42,7 +42,8 @@ std::vector<Drawing> drawings_of_hold() {
              return fmt::format("from = {}\nlimit = {}", stage.focus, draw.one_of("limit", {1, 2, 4, 8, 16}));
            },
        .fits = has_servers,
-       .weight = 2},
+       .weight = 2,
+       .is_simple = true},
       {.name = "held connection",
        .noun = "a held connection",
        .keys =

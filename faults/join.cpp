@@ -107,7 +107,8 @@ Kind join() {
                                                     : "");
                         },
                     .fits = [](const Stage& stage) { return stage.can_join(); },
-                    .has_length = false}},
+                    .has_length = false,
+                    .is_simple = true}},
       .length_key = "",
       .misfits = misfits_of_join,
       .why_not_elsewhere = "other nodes are told of all their peers at the start",

@@ -134,7 +134,8 @@ std::vector<Drawing> drawings_of_partition() {
        .keys = [](const Draw& draw, const Stage& stage) { return drawn_sides(draw, stage, 1); },
        .weight = 4,
        .may_last = true,
-       .maelstrom_has_it = true},
+       .maelstrom_has_it = true,
+       .is_simple = true},
       {.name = "link",
        .noun = "a cut link",
        .keys = [](const Draw& draw, const Stage& stage) { return drawn_sides(draw, stage, 1, 1); },
@@ -161,12 +162,15 @@ std::vector<Drawing> drawings_of_partition() {
        .noun = "a one-way partition",
        .keys =
            [](const Draw& draw, const Stage& stage) {
+             if (stage.wants_simple)
+               return drawn_sides(draw, stage, stage.nodes - 1, 0, true) + "\ndirection = \"one-way\"";
              const std::uint64_t first = draw.number("first", 1, stage.nodes - 1);
              const std::uint64_t second = draw.one_in(3, "one") ? 1 : 0;
              return drawn_sides(draw, stage, first, second, second == 0 && draw.one_in(2, "deaf")) +
                     "\ndirection = \"one-way\"";
            },
-       .weight = 2}};
+       .weight = 2,
+       .is_simple = true}};
 }
 
 }  // namespace

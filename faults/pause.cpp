@@ -18,7 +18,8 @@ std::vector<Drawing> drawings_of_pause() {
            .noun = "a pause",
            .keys = [](const Draw& draw, const Stage& stage) { return stage.some(draw); },
            .weight = 2,
-           .least_nodes = 1}};
+           .least_nodes = 1,
+           .is_simple = true}};
 }
 
 }  // namespace

@@ -11,11 +11,14 @@ std::vector<Drawing> drawings_of_power_off() {
            .noun = "a loss of power",
            .keys =
                [](const Draw& draw, const Stage& stage) {
-                 return (stage.is_durable && draw.one_in(2, "all") ? "nodes = \"*\"" : stage.some(draw)) +
+                 return (stage.is_durable && !stage.wants_simple && draw.one_in(2, "all")
+                             ? "nodes = \"*\""
+                             : stage.some(draw)) +
                         (draw.one_in(2, "busy") ? "\nmoment = \"busy\"" : "");
                },
            .fits = may_restart,
-           .weight = 2},
+           .weight = 2,
+           .is_simple = true},
           {.name = "dead machine",
            .noun = "a dead machine",
            .keys = [](const Draw&, const Stage& stage) { return stage.one(); },

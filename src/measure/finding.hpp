@@ -107,6 +107,11 @@ struct Finding {
   };
   std::optional<Excused> excused = {};
 
+  std::string observed =
+      {};  ///< Its text without the faults that it blames. It is empty if only the whole text is known.
+  std::set<std::string> places =
+      {};  ///< Each pair of lines between which a race with this signature happened.
+
   bool lacks_frame() const { return ending && !frame; }
 };
 

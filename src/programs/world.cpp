@@ -15,6 +15,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/learnings.hpp"
+#include "programs/servers/stuck_reads.hpp"
 #include "programs/time_modes.hpp"
 
 namespace hearsay::programs {
@@ -328,6 +329,7 @@ void World::finish(const std::string& why_broken_off, const checks::RunWithout& 
   checks_.finish(why_broken_off);
   checks::apply_excuses(scenario_, observer_, history_.excuses().all(), run_without, found_);
   if (!checks::mistakes_in(found_).empty()) {
+    if (scenario_.programs.server) name_stuck_reads(cluster_, found_.findings);
     if (why_broken_off.empty() || has_waited_) note_silent_nodes();
     for (NodeId node = 0; node < cluster_.nodes(); ++node) take_stacks(node);
     checks::name_deadlocks(scenario_, silent_, found_);

@@ -68,11 +68,21 @@ class BugReport {
     }
     if (finding_.figure == checks::kReports)
       text += "\nThe report of the detector:\n" + as_block(fmt::format("{}", fmt::join(finding_.log, "\n")));
-    return text + stacks() + steps() + evidence_.operations() + thresholds() + evidence_.answers() +
-           evidence_.lines() + cluster() + repeat();
+    return text + other_races() + stacks() + steps() + evidence_.operations() + thresholds() +
+           evidence_.answers() + evidence_.lines() + cluster() + repeat();
   }
 
  private:
+  std::string other_races() const {
+    std::set<std::string> places = examined_.races;
+    for (const measure::Finding& each : result_.outcome.programs.value().findings)
+      if (each.counts_as == finding_.counts_as) places.insert(each.places.begin(), each.places.end());
+    if (places.size() < 2) return "";
+    std::string text = "\nThe races with this signature name several lines, so they may be several bugs:\n\n";
+    for (const std::string& each : places) text += fmt::format("- {}\n", markdown_text(each));
+    return text;
+  }
+
   /// An empty line ends the stack of a thread. Those that wait for a lock come first.
   std::string stacks() const {
     constexpr std::size_t kMostThreads = 40;

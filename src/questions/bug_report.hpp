@@ -3,6 +3,7 @@
 // report.md: a failure as a maintainer of the program wants to read it.
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@ struct Examined {
   std::vector<std::string> thresholds = {};  ///< in words
   std::vector<std::string> story = {};
   std::optional<PassingRun> passing = {};
+  std::set<std::string> races = {};  ///< The places of the races with its signature in other runs.
 };
 
 /// The outcome must have a journal. `hearsay` names this release.

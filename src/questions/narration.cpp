@@ -132,6 +132,8 @@ class Narration {
     if (event.connection.is_event())
       return event.from == node_ || event.to == node_ ? Weight::cause : Weight::context;
     if (is_belief(event)) return event.from == node_ || event.to == node_ ? Weight::cause : Weight::context;
+    if (!is_send(event) && event.kind != Event::Kind::up && scenario_.programs.server)
+      return Weight::essential;  // It is a step.
     if (!is_send(event)) return event.to == node_ || event.to == writer_ ? Weight::essential : Weight::cause;
     if (event.to == node_ && tells(event)) return Weight::essential;
     const bool is_since = event.at >= written_;
@@ -160,6 +162,7 @@ class Narration {
     }
     like.tells = tells(event);
     like.to = event.to;
+    if (event.kind == Event::Kind::change) like.type = event.type;
     if (is_coarse && like.weight == Weight::essential) return like;
     like.from = event.from;
     like.type = event.connection.is_event() ? event.connection.words("") : event.is_packet ? "" : event.type;

@@ -28,8 +28,8 @@ class MilderRuns {
  public:
   /// All arguments must outlive this object.
   MilderRuns(runner::Runner& runner, const scenario::Scenario& failing, const measure::Outcome& outcome,
-             const verdict::Failure& failure)
-      : runner_(runner), failing_(failing), outcome_(outcome), failure_(failure) {
+             const verdict::Failure& failure, std::uint64_t work)
+      : runner_(runner), failing_(failing), outcome_(outcome), failure_(failure), work_left_(work) {
     for (const search::Step& step : test_.steps)
       if (step.effect != scenario::Effect::settles) faults_.push_back(step.name);
     // A run of servers would otherwise end sooner without its last step, and could miss a failure.
@@ -41,7 +41,7 @@ class MilderRuns {
       search::TestCase shorter = test_;
       const auto step = std::ranges::find(shorter.steps, each.step, &search::Step::name);
       if (each.of != search::Threshold::Of::length || !each.passes || step == shorter.steps.end() ||
-          step->length() <= each.passes)
+          step->length() <= each.passes || work_left_ == 0)
         continue;
       step->set_length(*each.passes);
       if (std::optional<PassingRun> passing =
@@ -54,11 +54,9 @@ class MilderRuns {
 
   /// Begins with the last step. A step that had nothing to hit cannot matter.
   std::optional<PassingRun> without_one_step() {
-    std::uint64_t left = most_runs();
-    for (auto name = faults_.rbegin(); name != faults_.rend() && left > 0; ++name) {
+    for (auto name = faults_.rbegin(); name != faults_.rend() && work_left_ > 0; ++name) {
       const auto evidence = std::ranges::find(outcome_.faults, *name, &measure::Evidence::name);
       if (evidence != outcome_.faults.end() && evidence->eligible == 0) continue;
-      --left;
       if (std::optional<PassingRun> passing = without({*name})) return passing;
     }
     return {};
@@ -67,7 +65,7 @@ class MilderRuns {
   std::optional<PassingRun> without_several_steps() {
     Names lacking(faults_.begin(), faults_.end());
     std::optional<PassingRun> best = without(lacking);
-    for (std::size_t i = 0; best && i < std::min<std::uint64_t>(faults_.size(), most_runs()); ++i) {
+    for (std::size_t i = 0; best && i < faults_.size() && work_left_ > 0; ++i) {
       lacking.erase(faults_[i]);
       if (std::optional<PassingRun> passing = without(lacking))
         best = std::move(passing);
@@ -81,11 +79,6 @@ class MilderRuns {
   using Names = std::set<std::string>;
 
   /// Each way may make so many runs. Dear runs get fewer.
-  std::uint64_t most_runs() const {
-    constexpr std::uint64_t kWorkOfOneWay = 100'000;
-    const std::uint64_t work = outcome_.programs.value().work + 1;
-    return std::clamp<std::uint64_t>(kWorkOfOneWay / work, work > kWorkOfOneWay ? 1 : 4, 32);
-  }
 
   /// The ends of rounds stay, since the writes wait for them. No set of steps is tried twice.
   std::optional<PassingRun> without(const Names& lacking) {
@@ -111,6 +104,9 @@ class MilderRuns {
     runner::Watch watch;
     const runner::Runs runs = runner_.run({*scenario}, watch);
     const measure::Outcome* const outcome = runner::outcome_unless_refused(runs);
+    constexpr std::uint64_t kLeastOfRun = 2'000;
+    work_left_ -=
+        std::min(work_left_, std::max(kLeastOfRun, outcome == nullptr ? 0 : outcome->programs.value().work));
     if (outcome == nullptr || outcome->interrupted || !passes(*scenario, *outcome) ||
         !has_same_writes(schedule, outcome->programs.value().journal->schedule))
       return {};
@@ -137,6 +133,7 @@ class MilderRuns {
   const scenario::Scenario& failing_;
   const measure::Outcome& outcome_;
   const verdict::Failure& failure_;
+  std::uint64_t work_left_;
   search::TestCase test_ = search::TestCase::of(failing_);
   std::vector<std::string> faults_;  // These are the names of the steps that may be left out.
   std::set<Names> tried_;
@@ -146,9 +143,10 @@ class MilderRuns {
 
 std::optional<PassingRun> nearest_passing(runner::Runner& runner, const scenario::Scenario& failing,
                                           const measure::Outcome& outcome, const verdict::Failure& failure,
-                                          const std::vector<search::Threshold>& thresholds) {
+                                          const std::vector<search::Threshold>& thresholds,
+                                          std::uint64_t work) {
   if (failure.finding.needs_a_fault == false) return {};
-  MilderRuns runs(runner, failing, outcome, failure);
+  MilderRuns runs(runner, failing, outcome, failure, work);
   std::optional<PassingRun> passing = runs.with_shorter_step(thresholds);
   if (!passing) passing = runs.without_one_step();
   return passing ? passing : runs.without_several_steps();

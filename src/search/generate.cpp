@@ -11,6 +11,7 @@
 #include "base/units.hpp"
 #include "search/deaths.hpp"
 #include "search/deep_burst.hpp"
+#include "search/pairs.hpp"
 #include "search/sketch.hpp"
 
 namespace hearsay::search {
@@ -47,7 +48,8 @@ class Generator {
     const Ways lasting = ways([](const Way* way) { return way->drawing->may_last; }, false);
     if (shape_.steps == Steps::long_fault && !lasting.empty())
       return draw_long_fault(*lasting[turn_.count / 2 % lasting.size()]);
-    draw_cluster();
+    if (shape_.steps == Steps::pairs && !menu_.pairs.empty()) return draw_run_of_pairs();
+    draw_cluster(shape_.late);
     draw_knobs();
     if (shape_.steps == Steps::bursts)
       draw_bursts();
@@ -124,6 +126,31 @@ class Generator {
     end_ = test_.steps_end();
   }
 
+  /// The detection was measured with the default of each knob, so those stay. In the end, a death must be
+  /// noticed.
+  TestCase draw_run_of_pairs() {
+    const std::vector<std::size_t> places =
+        pairs_of_turn(menu_, Draw(Key(test_.seed / kRunsOfSeed, "pairs")), turn_.count);
+    const auto late = static_cast<NodeId>(std::ranges::count_if(places, [this](std::size_t place) {
+      return joins(&menu_.ways[menu_.pairs[place].first.way]) ||
+             joins(&menu_.ways[menu_.pairs[place].second.way]);
+    }));
+    draw_cluster(late, late + (menu_.program.programs.server.value().roles.empty() ? 0 : 1));
+    if (Chance{menu_.writes_one_in}.comes(draw_, "has writes")) test_.interval = scale_.turn / 5;
+    const NodeId focus = draw_pairs(sketch_, places, draw_);
+    end_ = test_.steps_end() + scale_.pause_after;
+    longest_ = scale_.turn;
+    if (destroys_ > 0) {
+      end_round();
+      draw_ending(draw_.of("ending"), end_ + scale_.pause_before,
+                  odds().ending_on_focus.comes(draw_, "on the focus") ? std::optional(focus) : std::nullopt);
+    }
+    if (test_.interval > 0)
+      test_.versions = static_cast<std::uint64_t>((test_.steps_end() + scale_.turn) / test_.interval);
+    std::ranges::stable_sort(test_.steps, {}, &Step::at);
+    return std::move(test_);
+  }
+
   /// May add actions that need a settled cluster, after all others.
   void draw_step_at_rest() {
     const Ways all = placed(Place::at_rest);
@@ -162,7 +189,7 @@ class Generator {
   }
 
   /// The late nodes are the last ones. A cluster with roles needs more nodes, so that each role has some.
-  void draw_cluster() {
+  void draw_cluster(NodeId wanted_late, NodeId more_nodes = 0) {
     constexpr NodeId kToForm = 3;
     const std::optional<scenario::Server>& server = menu_.program.programs.server;
     const bool has_roles = server && !server->roles.empty() && shape_.nodes.least < shape_.nodes.most;
@@ -171,8 +198,8 @@ class Generator {
       nodes.most = nodes.least;
     else if (shape_.large.comes(draw_, "large"))
       nodes.most = std::max<std::uint64_t>(turn_.lap->nodes, nodes.most + (has_roles ? 1 : 0));
-    test_.nodes = menu_.nodes.value_or(nodes.drawn(draw_, "nodes"));
-    const NodeId late = ways(joins).empty() ? 0 : std::min(shape_.late, test_.nodes - 1);
+    test_.nodes = menu_.nodes.value_or(nodes.drawn(draw_, "nodes") + more_nodes);
+    const NodeId late = ways(joins).empty() ? 0 : std::min(wanted_late, test_.nodes - 1);
     members_ = std::max(std::min(kToForm, test_.nodes - std::min<NodeId>(late, 1)), test_.nodes - late);
     destroys_ = std::min<NodeId>(menu_.program.search.destroys.value_or(kMaxNodes), (members_ - 1) / 2);
 
@@ -215,7 +242,8 @@ class Generator {
   /// data.
   void draw_ending(const Draw& draw, Duration begin, std::optional<NodeId> victim = {}) {
     const bool is_death =
-        shape_.steps == Steps::bursts && destroys_ > 0 && !odds().other_than_death.comes(draw, "no death");
+        destroys_ > 0 && (shape_.steps == Steps::pairs || (shape_.steps == Steps::bursts &&
+                                                           !odds().other_than_death.comes(draw, "no death")));
     const Ways all = ways([&](const Way* way) {
       return way->drawing->place == Place::destruction
                  ? destroys_ > 0 && !(is_death && way->drawing->has_length)
@@ -237,7 +265,9 @@ class Generator {
       const std::optional<NodeId> focus = is_for_good ? next_mortal(drawn, first) : drawn;
       if (!focus) continue;
       const Duration at =
-          draw_chain(own, lead, *focus, begin, is_death && odds().death_alone.comes(own, "alone"));
+          draw_chain(own, lead, *focus, begin,
+                     is_death && (shape_.steps == Steps::pairs || odds().death_alone.comes(own, "alone")));
+      if (shape_.steps == Steps::pairs) return;
       draw_companion(own.of("companion"), lead, *focus, at);
       if (is_for_good) draw_aftermath(own, *focus, at);
     }

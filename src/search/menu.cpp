@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "search/pairs.hpp"
+
 namespace hearsay::search {
 namespace {
 
@@ -70,6 +72,7 @@ void add_ways(Menu& menu, const Traffic& traffic, const std::function<bool(const
 
       if (!drawing.is_narrow || !way.traffic.empty()) menu.ways.push_back(std::move(way));
     }
+  menu.pairs = pairs_of(menu);
 }
 
 }  // namespace hearsay::search

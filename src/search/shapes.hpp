@@ -40,6 +40,7 @@ struct Shape {
     none,
     chains,  ///< a few steps around one node, each aimed at the one before. They take turns through the menu
     bursts,  ///< many rounds with a few kinds of step: see deep_burst.hpp
+    pairs,   ///< Each round has the next untried pair of simple steps: see pairs.hpp.
     long_fault,  ///< one node is away for far longer, or misses far more, than anybody has planned for
   };
   enum class Load : std::uint8_t {
@@ -181,6 +182,11 @@ struct Odds {
   std::uint64_t other_effects = 2;
   std::uint64_t aftermaths = 2;
   std::uint64_t narrow_ways = 5;  ///< multiplies their weight
+
+  // Of pairs.
+  Duration most_pairs = 4;          ///< The limit for one run.
+  Duration detections_of_pair = 3;  ///< A step lasts up to so many times as long as the detection of a kill.
+  std::uint64_t delay_of_pair = 3;  ///< A less promising pair comes so many times later, on average.
 
   // Of the load of Maelstrom programs.
   Chance no_reads = {5};

@@ -25,6 +25,13 @@ struct Knob {
   std::optional<std::size_t> group = {};  ///< the place of its group; nothing: it is one of all nodes
 };
 
+/// A pair of the menu, with the names of its two steps in a test case.
+struct DrawnPair {
+  std::size_t place;
+  std::string first;
+  std::string second;
+};
+
 struct TestCase {
   std::uint64_t seed = 1;
   NodeId nodes = 5;
@@ -46,6 +53,7 @@ struct TestCase {
   Tick warmup = 0;               ///< as `rest` has it
   const Shape* shape = nullptr;  ///< in which a search has drawn it
   bool has_full_ending = true;   ///< in the search. Its file always has
+  std::vector<DrawnPair> pairs = {};
 
   /// A model gets the world "sim".
   static TestCase of(const scenario::Scenario& scenario);

@@ -97,7 +97,7 @@ TEST_F(Gate, ARegressionTestAcceptsOtherKnownBugs_AndFailsOnItsOwnWarning) {
 }
 
 TEST_F(Gate, NoSetOfOutputOptionsChangesTheVerdict) {
-  std::mt19937 random(1);  // NOLINT(cert-msc32-c,cert-msc51-cpp,bugprone-random-generator-seed)
+  std::mt19937 random(1);  // NOLINT(bugprone-random-generator-seed)
   const std::string needs_more_runs = "world = 'sim'\ncluster.nodes = 5\n" + expect("commit_rate >= 99%");
   for (const auto& [scenario, exit_code, sets] : {std::tuple(needs_more_runs, 0, 12), {failing_late(), 1, 3}})
     for (int set = 0; set < sets; ++set) {

@@ -51,27 +51,13 @@ scenario::Scenario load_program(const std::string& path) {
   return loaded;
 }
 
-/// Returns the first words of a signature, joined by hyphens.
-std::string stem_for(const std::string& signature) {
-  constexpr std::size_t kAboutSoLong = 40;
-  std::string stem;
-  bool begins_word = false;
-  for (const char letter : lower_case(signature)) {
-    const bool is_plain = std::isalnum(static_cast<unsigned char>(letter)) != 0;
-    if (is_plain && begins_word && stem.size() >= kAboutSoLong) break;
-    if (is_plain) stem += (begins_word && !stem.empty() ? "-" : "") + std::string(1, letter);
-    begins_word = !is_plain;
-  }
-  return stem.empty() ? "failure" : stem;
-}
-
 /// Returns the path of the new test, and makes its folder. It is never that of an existing file.
 std::filesystem::path path_of_test(const std::string& to, const std::string& signature) {
   std::filesystem::path path = to;
   if (!lower_case(to).ends_with(".toml")) {
-    path /= stem_for(signature) + ".toml";
+    path /= file_stem_of(signature) + ".toml";
     for (int number = 2; is_taken(path); ++number)
-      path.replace_filename(fmt::format("{}-{}.toml", stem_for(signature), number));
+      path.replace_filename(fmt::format("{}-{}.toml", file_stem_of(signature), number));
   }
   std::error_code error;
   if (path.has_parent_path()) std::filesystem::create_directories(path.parent_path(), error);
@@ -105,7 +91,8 @@ class Keeper {
         failure_(load_program(std::filesystem::is_directory(options.failure)
                                   ? options.failure + "/scenario.toml"
                                   : options.failure)) {
-    if (is_taken(in_folder(kOriginalFile))) original_ = load_program(in_folder(kOriginalFile));
+    if (const std::string original = failure_.file + kEndingOfOriginal; is_taken(original))
+      original_ = load_program(original);
     if (!options.description.empty()) description_ = load_program(options.description);
     if (lower_case(options.to).ends_with(".toml") && is_taken(options.to))
       throw InputError(fmt::format("--to {}: exists already; give another name", options.to));
@@ -115,8 +102,7 @@ class Keeper {
     runner::catch_interrupts();
     const measure::Outcome outcome = runner::run_once(runner_, failure_);
     if (runner::interrupted()) return kInterrupted;
-    bug_ =
-        questions::guarded_bug(failure_, outcome, signature_in_folder(), original_ ? &*original_ : nullptr);
+    bug_ = questions::guarded_bug(failure_, outcome, saved_signature(), original_ ? &*original_ : nullptr);
     if (!bug_.shown) return keep_without_proof();
     const std::string& signature = bug_.signature;
     const std::vector<std::string> secrets = scenario::secrets_of(failure_);
@@ -140,15 +126,9 @@ class Keeper {
   }
 
  private:
-  /// Returns a file of the failure's folder. The path is empty if the failure has no folder.
-  std::filesystem::path in_folder(const char* file) const {
-    std::filesystem::path path = failure_.file;
-    return path.filename() == kScenarioFile ? path.replace_filename(file) : "";
-  }
-
-  std::string signature_in_folder() const {
+  std::string saved_signature() const {
     std::string signature;
-    std::getline(std::ifstream(in_folder(kSignatureFile)), signature);
+    std::getline(std::ifstream(signature_file_of(failure_.file)), signature);
     return std::string(trimmed(signature));
   }
 

@@ -42,6 +42,7 @@ int try_here(const questions::TryPlan& plan, const TryOptions& options, record::
     const runner::Undisturbed undisturbed;
     failure->can_shrink &= trial.has_virtual_time;
     questions::examine(local, plan.subject, *failure, record.examples.at(failure->bug), printer, 0);
+    printer.examined(*failure, record.examples.at(failure->bug));
   }
   return printer.conclude(trial);
 }
@@ -76,7 +77,7 @@ int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inpu
   if (!options.store.empty()) search = with_names_in(options.store, save_search(search, options.store));
   std::vector<record::Example*> failures;
   for (const record::Bug& bug : record::summarize(search).bugs)
-    if (bug.is_new()) failures.push_back(&search.examples[{bug.standing, bug.example.signature}]);
+    if (bug.is_distinct()) failures.push_back(&search.examples[{bug.standing, bug.example.signature}]);
   for (record::Example* failure : failures) failure->folder.clear();
   for (record::Example* failure : failures) options.outputs.keep_scenario(*failure, search.examples);
   options.outputs.say(text_of_search(search, options.outputs.style()));

@@ -72,9 +72,10 @@ void tell_of_missing_healthchecks(scenario::Table& tree, const scenario::Scenari
 }
 
 /// Returns 0 if it has none.
-std::uint16_t lasting_port_of(const measure::Programs::Service& service) {
+std::uint16_t lasting_port_of(const measure::Programs::Service& service, NodeId node) {
   for (const std::set<std::uint16_t>* ports : {&service.tcp, &service.udp})
-    if (const auto port = std::ranges::find_if_not(*ports, drafting::is_chosen_by_chance);
+    if (const auto port = std::ranges::find_if_not(
+            *ports, [node](std::uint16_t each) { return drafting::is_chosen_by_chance(each, node); });
         port != ports->end())
       return *port;
   return 0;
@@ -163,7 +164,7 @@ void add_what_a_run_shows(scenario::Table& tree, const scenario::Scenario& read)
     service.table_at("container").set_missing("job", is_job);
     service.table_at("container").set("first_run", false);
     if (is_job) note_job(service);
-    if (const std::uint16_t port = lasting_port_of(services[node]);
+    if (const std::uint16_t port = lasting_port_of(services[node], node);
         port != 0 && tree.table_at("nodes").find("port") == nullptr)
       service.set_missing("port", std::int64_t{port});
   }

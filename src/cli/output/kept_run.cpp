@@ -62,8 +62,7 @@ std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scen
 
 /// Empty if the run shows no bug. In real time, two runs differ anyway, so it is held against no other.
 std::string report_of_run(const report::Result& judged, const measure::Outcome& run,
-                          const record::Example& told, const std::vector<search::Threshold>& thresholds,
-                          measure::Effort& effort) {
+                          const record::Example& told, const Shrinking& shrinking, measure::Effort& effort) {
   const scenario::Scenario& scenario = judged.scenario;
   const std::optional<verdict::Failure> bug = subject_of_report(scenario, run, told.signature);
   if (!bug) return "";
@@ -71,7 +70,10 @@ std::string report_of_run(const report::Result& judged, const measure::Outcome& 
   runner::CountingRunner counting(local, effort);
   const questions::Examined examined = {
       told.thresholds, told.story,
-      run.lag ? std::nullopt : questions::nearest_passing(counting, scenario, run, *bug, thresholds)};
+      run.lag ? std::nullopt
+              : questions::nearest_passing(counting, scenario, run, *bug, shrinking.thresholds,
+                                           shrinking.work_left),
+      shrinking.races};
   const report::Result result = {.scenario = scenario,
                                  .outcome = run,
                                  .judgement = {},
@@ -115,6 +117,23 @@ void mind_interruption(report::Tried& tried) {
 
 }  // namespace
 
+std::filesystem::path signature_file_of(std::filesystem::path scenario) {
+  return scenario.replace_extension(".signature");
+}
+
+std::string file_stem_of(const std::string& signature) {
+  constexpr std::size_t kAboutSoLong = 40;
+  std::string stem;
+  bool begins_word = false;
+  for (const char letter : lower_case(signature)) {
+    const bool is_plain = std::isalnum(static_cast<unsigned char>(letter)) != 0;
+    if (is_plain && begins_word && stem.size() >= kAboutSoLong) break;
+    if (is_plain) stem += (begins_word && !stem.empty() ? "-" : "") + std::string(1, letter);
+    begins_word = !is_plain;
+  }
+  return stem.empty() ? "failure" : stem;
+}
+
 std::string command_to_run(const std::string& file) { return program_name() + " run " + shell_file(file); }
 
 void add_keep(CLI::App& command, std::string& folder, const std::string& meaning) {
@@ -132,13 +151,13 @@ measure::Effort keep_run(const std::string& folder, const std::string& toml, con
   std::map<std::string, std::string> files;
   measure::Effort effort;
   // The report comes first, since its runs need much memory, and so do the other files.
-  if (std::string report = report_of_run(result, *recorded.outcome, told, shrinking.thresholds, effort);
-      !report.empty())
+  if (std::string report = report_of_run(result, *recorded.outcome, told, shrinking, effort); !report.empty())
     files["report.md"] = std::move(report);
   files[kScenarioFile] = toml;
-  if (!shrinking.original.empty()) files[kOriginalFile] = shrinking.original;
+  if (!shrinking.original.empty()) files[std::string(kScenarioFile) + kEndingOfOriginal] = shrinking.original;
   if (!told.signature.empty())
-    files[kSignatureFile] = scenario::without_secrets(told.signature, noted_secrets()) + '\n';
+    files[signature_file_of(kScenarioFile)] =
+        scenario::without_secrets(told.signature, noted_secrets()) + '\n';
   for (NodeId node = 0; node < result.scenario.cluster.nodes; ++node)
     files[fmt::format("n{}.log", node)] = report::timed_log(journal, node);
   files["messages.jsonl"] = report::message_lines(journal, result.scenario);
@@ -216,6 +235,30 @@ measure::Effort TrialOutputs::keep_run_of(record::Example& failure, Recorded rec
   if (!kept->failures.empty()) say_line(fmt::format("a report for its maintainers is in {}/report.md", path));
   if (kept->has_real_time) say("in real time no run reproduces exactly, so that one may differ\n");
   return kept->effort;
+}
+
+void TrialOutputs::keep_warnings(std::map<record::Item, record::Example>& examples) const try {
+  const std::string folder = folder_ == kUsualFolder
+                                 ? "hearsay-warnings"
+                                 : folder_.substr(0, folder_.find_last_not_of('/') + 1) + "-warnings";
+  std::map<std::string, std::string> files;
+  std::map<std::string, record::Example*> saved;
+  for (auto& [item, example] : examples) {
+    if (item.of != record::Item::Of::warning || example.scenario.empty()) continue;
+    const std::string signature = scenario::without_secrets(item.name, noted_secrets());
+    std::string name = file_stem_of(signature) + ".toml";
+    for (int number = 2; !saved.emplace(name, &example).second; ++number)
+      name = fmt::format("{}-{}.toml", file_stem_of(signature), number);
+    files[name] = example.scenario;
+    files[signature_file_of(name)] = signature + '\n';
+  }
+  if (!why_no_own_folder(folder).empty()) return;
+  if (files.empty()) return remove_own_folder(folder);
+  fill_own_folder(folder, std::move(files));
+  for (const auto& [name, example] : saved)
+    example->repeat = command_to_run(std::filesystem::path(folder) / name);
+} catch (const CannotRun& error) {
+  complain(fmt::format("the warnings are not saved: {}\n", error.what()));
 }
 
 void TrialOutputs::save(report::Tried tried) const {

@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -16,16 +17,23 @@
 namespace hearsay::cli {
 
 inline constexpr const char* kScenarioFile = "scenario.toml";
-/// The scenario that found the failure, before it was shrunk. Its ending keeps it out of suites.
-inline constexpr const char* kOriginalFile = "scenario.toml.orig";
-/// One line with the signature that the folder is about.
-inline constexpr const char* kSignatureFile = "signature.txt";
+/// The scenario that found a failure has this further ending, which keeps it out of suites.
+inline constexpr const char* kEndingOfOriginal = ".orig";
+inline constexpr const char* kUsualFolder = "hearsay-failure";
 
 /// What shrinking has shown of a failure.
 struct Shrinking {
   std::string original = {};  ///< The scenario before shrinking. It is empty if there was none.
   std::vector<search::Threshold> thresholds = {};
+  std::uint64_t work_left = 200'000;  ///< The report may use so many steps to find a similar run that passes.
+  std::set<std::string> races = {};   ///< The places of the races with this signature in the original run.
 };
+
+/// Returns the file with the signature that a saved scenario is about.
+std::filesystem::path signature_file_of(std::filesystem::path scenario);
+
+/// Returns the first words of a signature, joined by hyphens.
+std::string file_stem_of(const std::string& signature);
 
 /// "hearsay run FILE"
 std::string command_to_run(const std::string& file);
@@ -64,6 +72,10 @@ class TrialOutputs : public Outputs {
   measure::Effort keep_run_of(record::Example& failure, Recorded recorded = {},
                               const Shrinking& shrinking = {}) const;
 
+  /// Saves the scenario of each warning, in the place of those of an earlier search, and gives each the
+  /// command that shows it. If the folder cannot be written, the warnings keep their commands.
+  void keep_warnings(std::map<record::Item, record::Example>& examples) const;
+
   /// Writes the formats that were asked for, and returns the exit code. After an interruption, that is
   /// never 0.
   int conclude(report::Tried tried) const;
@@ -74,7 +86,7 @@ class TrialOutputs : public Outputs {
  private:
   std::string in_format(const report::Tried& tried, std::size_t format) const;
 
-  std::string folder_ = "hearsay-failure";
+  std::string folder_ = kUsualFolder;
 };
 
 }  // namespace hearsay::cli

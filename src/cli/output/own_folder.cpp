@@ -224,17 +224,19 @@ void fill_own_folder(const std::string& path, std::map<std::string, std::string>
   for (const auto& [name, text] : files) check(name, staged.write(name, text));
 
   if (subfolders == Subfolders::replace)
-    for (const std::filesystem::path& subfolder : own_subfolders(folder)) {
-      remove_own_files(subfolder);
-      std::filesystem::remove(subfolder / kListOfFiles, error);
-      std::filesystem::remove(subfolder, error);  // only if the user has nothing in it
-    }
+    for (const std::filesystem::path& subfolder : own_subfolders(folder)) remove_own_folder(subfolder);
   remove_own_files(folder);
   for (const auto& [name, text] : files) {
     if (name != kListOfFiles && name != kIgnoreFile && is_there(folder / name))
       move_aside(folder, name, path);
     check(name, staged.move_in(name));
   }
+}
+
+void remove_own_folder(const std::string& path) {
+  std::error_code error;
+  remove_own_files(path);
+  if (std::filesystem::remove(std::filesystem::path(path) / kListOfFiles, error)) rmdir(path.c_str());
 }
 
 }  // namespace hearsay::cli

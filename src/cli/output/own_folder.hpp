@@ -32,4 +32,7 @@ std::string folder_for_run_of(const std::string& file, const std::string& path);
 void fill_own_folder(const std::string& path, std::map<std::string, std::string> files,
                      Subfolders subfolders = Subfolders::keep);
 
+/// Deletes what Hearsay has written into a folder, and then the folder, if the user has nothing in it.
+void remove_own_folder(const std::string& path);
+
 }  // namespace hearsay::cli

@@ -174,7 +174,7 @@ std::string text_of_search(const record::Record& search, const report::TextStyle
   const record::Summary summary = record::summarize(search);
   std::string text = report::text_of_lines(summary.lines, style);
   for (const record::Bug& bug : summary.bugs) {
-    if (!bug.is_new()) continue;
+    if (!bug.is_distinct()) continue;
     const record::Example& failure = bug.example;
     const auto shards = std::ranges::count_if(
         search.parts, [&](const auto& part) { return part.second.found.contains(failure.signature); });

@@ -13,6 +13,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
+#include "cli/output/own_folder.hpp"
 #include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
 #include "cli/shards/search_parts.hpp"
@@ -86,7 +87,7 @@ void TryPrinter::found(const record::Item& bug, const questions::Row& row, recor
   else
     example.repeat =
         saves_a_part() ? command_to_run(scenario_in(options_.store, bug.name)) : command_to_repeat(row);
-  if (bug.of == record::Item::Of::failure && options_.keeps_failure)
+  if ((bug.of == record::Item::Of::failure || bug.of == record::Item::Of::evidence) && options_.keeps_failure)
     heartbeat_.between([&] { outputs_.keep_scenario(example, record_.examples); });
 }
 
@@ -214,7 +215,8 @@ void TryPrinter::examined(const questions::Counterexample& failure, record::Exam
   if (failure.has_run)
     effort_of_reports_ += outputs_.keep_run_of(
         told, failure.smallest ? std::move(played) : Recorded(),
-        failure.smallest ? Shrinking{failure.original, failure.smallest->thresholds} : Shrinking());
+        {failure.original, failure.smallest ? failure.smallest->thresholds : std::vector<search::Threshold>(),
+         failure.work_left, failure.finding.places});
 
   outputs_.say(fmt::format(
       "\nto accept this failure, add to the description:\n  [[known]]\n  signature = {}\n  why = "
@@ -226,7 +228,16 @@ void TryPrinter::examined(const questions::Counterexample& failure, record::Exam
       options_.keeps_going ? "\n" : ""));
 }
 
+void TryPrinter::joined(record::Example& symptom, const record::Example& failure) {
+  heartbeat_.advance_aside({});
+  if (symptom.folder.empty() || failure.folder.empty() || symptom.folder == failure.folder) return;
+  remove_own_folder(symptom.folder);
+  symptom.folder = failure.folder;
+  symptom.repeat = failure.repeat;
+}
+
 int TryPrinter::conclude(const questions::Trial& trial) {
+  if (options_.keeps_failure) outputs_.keep_warnings(record_.examples);
   part_.spent = spent_before_ + stopwatch_.passed();
   report::Tried tried = result();
   tried.effort = trial.effort;

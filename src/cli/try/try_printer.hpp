@@ -31,6 +31,8 @@ class TryPrinter final : public questions::TryListener {
   /// After a trial with --warning: keeps the run of that warning in a folder. Returns the exit code.
   int keep_warning();
 
+  void examined(const questions::Counterexample& failure, record::Example& example) override;
+
  private:
   void advanced(double share) override { heartbeat_.advance(share); }
   void shrinks(double share) override { heartbeat_.advance_aside(share); }
@@ -39,7 +41,7 @@ class TryPrinter final : public questions::TryListener {
   void progress(const std::string& line) override;
   void takes_long(const std::string& sentence) override;
   runner::Run playing(const runner::Run& world) override;
-  void examined(const questions::Counterexample& failure, record::Example& example) override;
+  void joined(record::Example& symptom, const record::Example& failure) override;
 
   bool saves_a_part() const { return options_.shards.shard && options_.warning.empty(); }
   void save_part();

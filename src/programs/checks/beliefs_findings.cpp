@@ -59,12 +59,18 @@ std::optional<measure::Finding> Beliefs::stranger(NodeId about, NodeId node, con
   text += late == about ? fmt::format("node {} still does not know it", node)
                         : fmt::format("it still does not know node {}", about);
   if (pair(about, node).is_alive) text += fmt::format(", though node {} knows node {}", about, node);
+  const std::string observed = text;
   std::set<Fate> blamed;
   if (const std::string losses = outages.losses(late, history::Outages::Way::from, joined, blamed);
       !losses.empty())
     text += ". " + losses;
-  return measure::Finding{
-      .text = text, .flaw = kNeverJoins, .node = late, .at = joined, .blamed = blamed, .takes_out = late};
+  return measure::Finding{.text = text,
+                          .flaw = kNeverJoins,
+                          .node = late,
+                          .at = joined,
+                          .blamed = blamed,
+                          .takes_out = late,
+                          .observed = observed};
 }
 
 measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>& nodes,
@@ -112,10 +118,11 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
   const Tick since = std::max({declared, between.healed, nodes_[about].back, nodes_[node].back});
   const bool talks = between.passed > since + (end - since) / 2;
   const bool is_young = end - since < kGrace;
-  std::string text = !talks                   ? "the cluster never merges: "
-                     : between.lacks_new_life ? "a restarted node stays unknown: "
-                     : is_young               ? "a live node is still believed dead: "
-                                              : "a live node is believed dead, and stays so: ";
+  std::string text = !talks                       ? "the cluster never merges: "
+                     : between.lacks_new_life     ? "a restarted node stays unknown: "
+                     : between.declared == kNever ? "a live node stays unknown: "
+                     : is_young                   ? "a live node is still believed dead: "
+                                                  : "a live node is believed dead, and stays so: ";
   if (between.lacks_new_life)
     text +=
         fmt::format("at {} node {} still does not know the new life of node {}{}", shown_time(end), node,
@@ -129,6 +136,7 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
   else
     text += fmt::format("node {} is back since {}, and at {} it still believes node {} dead{}", node,
                         shown_time(declared), shown_time(end), about, others);
+  const std::string observed = text;
   const Tick shortly_before = declared - kGrace;
   const NodeId absent = between.declared == kNever ? node : about;
   if (const history::Outages::Absence* absence = outages.absence(absent, shortly_before, true);
@@ -143,15 +151,23 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
             .flaw = kStillDead,
             .node = node,
             .at = declared,
-            .blamed = blamed};
-  text += talks ? ". Packets do pass between the two"
-                : fmt::format(". No packet has passed between the two since {}", shown_time(between.passed));
-  return {.text = text,
-          .flaw = talks ? kStaysDead : kNeverMerges,
+            .blamed = blamed,
+            .observed = observed};
+  const std::string packets =
+      talks ? ". Packets do pass between the two"
+            : fmt::format(". No packet has passed between the two since {}", shown_time(between.passed));
+  measure::Flaw flaw = talks ? kStaysDead : kNeverMerges;
+  if (talks && between.lacks_new_life)
+    flaw.should = "a node should accept the new life of a peer that has restarted";
+  else if (between.declared == kNever)
+    flaw.should = "a node that starts should introduce itself until it and its peers know each other";
+  return {.text = text + packets,
+          .flaw = flaw,
           .node = node,
           .at = declared,
           .blamed = blamed,
-          .takes_out = talks ? std::nullopt : std::optional(about)};
+          .takes_out = talks ? std::nullopt : std::optional(about),
+          .observed = observed + packets};
 }
 
 /// Of the first node that has taken a dead one for alive again at least so often since that time.

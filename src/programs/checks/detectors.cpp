@@ -142,7 +142,9 @@ class Detectors final : public Check {
         adopt(finding, other);
     }
     finding.counts_as = signature_of(finding);
-    if (report_with(finding.counts_as, node) == nullptr && found_.count_of(kReports) < kMostReports)
+    if (measure::Finding* const earlier = report_with(finding.counts_as, node))
+      earlier->places.insert(finding.places.begin(), finding.places.end());
+    else if (found_.count_of(kReports) < kMostReports)
       found_.add(kReports, finding);
     return finding;
   }
@@ -161,6 +163,8 @@ class Detectors final : public Check {
     if (report.flaw == &kDataRace) {
       finding.text = fmt::format("node {} had a data race {}, between {} and {}", node, when,
                                  words_of(second), words_of(first));
+      finding.places = {fmt::format("{} and {}", std::min(words_of(first), words_of(second)),
+                                    std::max(words_of(first), words_of(second)))};
       finding.mark =
           printable(first.function.empty() ? second.function : first.function + " and " + second.function);
     } else {

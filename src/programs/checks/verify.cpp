@@ -7,6 +7,7 @@
 
 #include "programs/checks/excusing.hpp"
 #include "programs/checks/judge.hpp"
+#include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
 
 namespace hearsay::checks {
@@ -14,11 +15,19 @@ namespace {
 
 using measure::Finding;
 
-/// Gives a finding the words and the cause of its counterpart in a run with fewer faults.
+/// Gives a finding the cause of its counterpart in a run with fewer faults. That run is not saved, so the
+/// text first says what this run has shown.
 void take_cause_of(const Finding& counterpart, bool has_no_faults, Finding& finding) {
-  finding.text = fmt::format("{}. A run of this seed {} showed this; the run with all faults shows it, too",
-                             counterpart.text, has_no_faults ? "without faults" : "with fewer faults");
+  const char* const fewer = has_no_faults ? "without faults" : "with fewer faults";
   finding.has_new_kind = finding.flaw.kind != counterpart.flaw.kind;
+  if (!finding.observed.empty() && !finding.has_new_kind) {
+    finding.text = fmt::format("{}. A run of this seed {} shows that, too", finding.observed, fewer);
+    finding.blamed.clear();
+    return;
+  }
+  finding.text = fmt::format("{}. A run of this seed {} showed this: {}",
+                             finding.observed.empty() ? lower_case(title_of(finding)) : finding.observed,
+                             fewer, counterpart.text);
   finding.flaw = counterpart.flaw;
   finding.blamed = counterpart.blamed;
 }

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "programs/host/net/stack.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::drafting {
@@ -15,7 +16,10 @@ namespace hearsay::drafting {
 inline constexpr std::uint16_t kPortOfFirstLook = 8000;  ///< what {port} stands for
 
 /// A machine gives these ports to programs that ask for any, so the next start may get others.
-inline bool is_chosen_by_chance(std::uint16_t port) { return port >= 32'768 && port < 33'792; }
+inline bool is_chosen_by_chance(std::uint16_t port, NodeId node = 0) {
+  const std::uint16_t first = host::net::Stack::free_port_of(node, 0);
+  return port >= first && port < first + 1'024;
+}
 
 struct Listening {
   std::vector<std::uint16_t> tcp = {};

@@ -18,7 +18,9 @@ namespace hearsay::programs {
 ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
                            Inspector& inspector, const faults::Layer& faults,
                            const std::function<bool()>& is_right)
-    : programs_(scenario.programs),
+    : has_damage_(std::ranges::count(scenario.faults, scenario::Effect::damages, &scenario::Fault::effect) >
+                  0),
+      programs_(scenario.programs),
       server_(programs_.server.value()),
       cluster_(cluster),
       history_(history),
@@ -317,7 +319,8 @@ void ServerClient::conclude(measure::Programs& found) const {
               {.text = "no node shows a version that was written at it. If the program tells only of those "
                        "that it gets from others, add own = false to \"read\" in [nodes]",
                .flaw = checks::kOwnUnseen});
-  if (const std::string text = outside(); !text.empty())
+  // A damaged datagram may have given a node that address.
+  if (const std::string text = outside(); !text.empty() && !has_damage_)
     found.add(checks::kWarning, {.text = text.substr(2), .flaw = checks::kOutside});
 }
 

@@ -76,6 +76,7 @@ class ServerClient final : public workload::Client {
   bool shows_own_writes() const;
   std::string outside() const;
 
+  bool has_damage_;  // Some fault damages datagrams.
   const scenario::Programs& programs_;
   const scenario::Server& server_;
   Cluster& cluster_;

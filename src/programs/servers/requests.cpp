@@ -328,6 +328,7 @@ void Requests::end(Request& request, const std::string& failure) {
   if (!request.partial.empty()) hear(request, std::exchange(request.partial, {}));
   request.is_over = true;
   request.failure = failure;
+  if (failure.empty()) have_worked_.insert(request.ask);
   if (failure.empty() && request.needs_whole_answer())
     request.ask->json ? hear_json(request, request.document) : filter_answer(request);
   const bool misfits =
@@ -354,6 +355,7 @@ void Requests::give_up(Request& request) {
   const bool awaits_a_line = request.must_fit != nullptr && (request.ask->jq.empty() || request.is_input());
   request.says_no = awaits_a_line && !request.is_input() && !(request.said + request.partial).empty();
   if (awaits_a_line) return end(request, "no line for \"match\" came within " + within);
+  if (have_worked_.contains(request.ask)) return end(request, "no whole answer came within " + within);
   end(request,
       fmt::format(
           "the answer never ends: the server did not close the connection within {}. Send a command that "

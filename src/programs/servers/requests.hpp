@@ -163,6 +163,7 @@ class Requests {
   std::list<Request> requests_;
   std::map<std::string, scenario::Pattern> patterns_;
   std::set<NodeId> timed_out_;
+  std::set<const scenario::Ask*> have_worked_;
   std::map<const scenario::Ask*, std::string> errors_of_lines_;
 
   // Most answers repeat, so each node's last one is kept with what its filter made of it.

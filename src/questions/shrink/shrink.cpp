@@ -45,12 +45,22 @@ class Runs final : public search::Oracle, private runner::Watch {
       }
     const auto take = [&](std::size_t i, const runner::Runs& run) {
       ++count_;
+      if (run.outcome && run.outcome->programs) spend(run.outcome->programs->work);
       if (const measure::Outcome* const outcome = runner::outcome_unless_refused(run);
           outcome != nullptr && passes_in(scenarios[i], *outcome))
         passes[i].first->passes = passes[i].second;
-      return true;
+      return !is_spent();
     };
     runner_.run_each(scenarios, take, *this);
+  }
+
+  void spend(std::uint64_t work) {
+    work_ += work;
+    if (plan_.notes != nullptr) plan_.notes->work += work;
+  }
+
+  std::optional<std::uint64_t> work_left() const {
+    return plan_.most ? std::optional(*plan_.most - std::min(*plan_.most, work_)) : std::nullopt;
   }
 
   std::uint32_t count() const { return count_; }
@@ -130,11 +140,13 @@ class Runs final : public search::Oracle, private runner::Watch {
       if (outcome != nullptr && outcome->programs) {
         const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenarios[i], *outcome);
         note_others(tests[places[i]], bugs, request_.wanted, results[places[i]] == Result::fails);
+        for (const verdict::Failure& bug : bugs)
+          if (plan_.notes != nullptr && results[places[i]] != Result::fails)
+            plan_.notes->without_target.insert(bug.signature());
         work += outcome->programs->work +
                 (std::ranges::any_of(bugs, &verdict::Failure::is_hang) ? kWorkOfHang : 0);
       }
-      work_ += work;
-      if (plan_.notes != nullptr) plan_.notes->work += work;
+      spend(work);
       advanced(0);
       return results[places[i]] != Result::fails && !is_spent();
     };
@@ -250,6 +262,7 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
       search::minimize(without_idle_steps(test, outcome, runs), runs,
                        {scenario::never_rests(first), plan.keeps_nodes, outcome.programs.has_value(),
                         plan.only_thresholds, first.programs.groups_differ, first.programs});
+  const bool is_spent = runs.is_spent();
   runs.confirm(minimal.thresholds);
   Smallest found = {.thresholds = std::move(minimal.thresholds), .steps = std::move(minimal.steps)};
   if (plan.only_thresholds) return found;
@@ -268,11 +281,13 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
       runner.run({.scenario = smallest, .with_events = true, .wrap = plan.wrap}, watch);
   if (runner.interrupted()) return {};
   if (played.thrown) std::rethrow_exception(played.thrown);
+  if (const auto& programs = played.outcome.value().programs) runs.spend(programs->work);
   const std::optional<verdict::Failure> failure = runs.same_in_result(smallest, played.outcome.value());
-  if (!failure && (plan.patience || scenario.programs.server) &&
-      plan.lessons.to_show != kNever) {  // what is left is only slow
+  if (!failure && (plan.patience || scenario.programs.server) && plan.lessons.to_show != kNever &&
+      plan.most != 0U) {  // what is left is only slow
     ShrinkPlan patient = plan;
     patient.failed = &outcome;
+    patient.most = runs.work_left();
     patient.signature = target->signature();
     patient.lessons.to_show =
         longer_to_show(plan.lessons.to_show, *target, played.outcome->programs.value().waits);
@@ -283,12 +298,11 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   found.toml = minimal.test.toml();
   found.story = story.of(smallest, *failure);
   found.runs = runs.count() + 1;
-  found.may_shrink = runs.is_spent();
+  found.may_shrink = is_spent;
   if (found.may_shrink)
     found.story.emplace_back("The budget ran out. `hearsay shrink` may find a smaller run.");
-  const std::vector<verdict::Failure> bugs = verdict::bugs_of(smallest, *played.outcome);
-  runs.note_others(minimal.test, bugs, failure->signature(), false);
-  for (const verdict::Failure& bug : bugs) found.signatures.push_back(bug.signature());
+  found.bugs = verdict::bugs_of(smallest, *played.outcome);
+  runs.note_others(minimal.test, found.bugs, failure->signature(), false);
   found.test = std::move(minimal.test);
   found.failure = *failure;
   found.outcome = bare_copy_of(*played.outcome);

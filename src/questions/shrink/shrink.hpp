@@ -29,10 +29,10 @@ struct Smallest {
   std::vector<std::string> story = {};  ///< what happens in it, in lines of at most 76 characters
   std::uint32_t runs = 0;               ///< how many runs it took to find it
 
-  bool may_shrink = false;                   ///< The budget ran out before the minimizer came to its end.
-  search::TestCase test = {};                ///< It is the scenario as a value.
-  verdict::Failure failure = {};             ///< The run of the scenario has shown it.
-  std::vector<std::string> signatures = {};  ///< That run has these bugs.
+  bool may_shrink = false;                  ///< The budget ran out before the minimizer came to its end.
+  search::TestCase test = {};               ///< It is the scenario as a value.
+  verdict::Failure failure = {};            ///< The run of the scenario has shown it.
+  std::vector<verdict::Failure> bugs = {};  ///< That run has these.
   std::shared_ptr<const measure::Outcome> outcome =
       {};  ///< It is that of this run, without a journal and facts.
 
@@ -54,6 +54,8 @@ inline Duration to_show_again(Duration mended_after) {
 struct ShrinkNotes {
   std::uint64_t work = 0;
   std::vector<OtherFailure> others = {};  ///< It has the first candidate with each signature.
+  std::set<std::string> without_target =
+      {};  ///< A candidate has shown these signatures, but not the failure that is shrunk.
 };
 
 /// What a search has learned of the program. It lets candidates end sooner.
@@ -70,8 +72,9 @@ struct ShrinkLessons {
 };
 
 struct ShrinkPlan {
-  std::optional<std::uint64_t> most = {};  ///< steps of work; it stops then, even if a smaller run may exist
-  bool keeps_nodes = false;                ///< while it finds the thresholds
+  std::optional<std::uint64_t> most =
+      {};                    ///< The steps of work of all candidates. The result is played even after that.
+  bool keeps_nodes = false;  ///< while it finds the thresholds
 
   bool only_thresholds = false;  ///< the result has no story
   std::string signature = {};    ///< of the failure that must remain; empty: of the first new one

@@ -51,11 +51,15 @@ class ActionSteps {
     }
   }
 
-  /// Each of the two actions comes while the other one is under way.
+  /// Each of the two actions comes while the other one is under way. Then another node does the same, which
+  /// meets what the first one has left.
   void at_once(const std::string& name, const std::string& next) {
-    once(name, next);
-    tell(next);
-    tell(name, next == name ? 1 : 0);
+    for (std::size_t place = 0; place < 2; ++place) {
+      wait_for_calm(name);
+      tell(name, place);
+      tell(next, place);
+      tell(name, next == name ? place + 1 : place);
+    }
   }
 
   /// Each of the first nodes in turn hears of the action late, and from others first. The delay is long

@@ -181,6 +181,14 @@ void note_coverage(const Row& row, const TestResult& result, const Subject& subj
     if (step.effect == scenario::Effect::asks) facts.counts[{Of::action, scenario::action_of(step)}] = 1;
     for (const std::string& role : scenario::roles_in(step)) facts.counts[{Of::role, role}] = 1;
   }
+  const auto has_acted = [&](const std::string& step) {
+    return std::ranges::any_of(result.outcome.faults, [&](const measure::Evidence& each) {
+      return each.name == step && each.hit > 0;
+    });
+  };
+  for (const search::DrawnPair& pair : row.test.pairs)
+    if (has_acted(pair.first) && has_acted(pair.second))
+      facts.counts[{Of::pair, std::to_string(pair.place)}] = 1;
   for (const search::Knob& knob : row.test.knobs()) {
     const scenario::Node* const pinned = row.test.choice_of(knob);
     facts.counts[{Of::knob, text_of(knob, pinned == nullptr ? knob.choices.front() : *pinned)}] = 1;

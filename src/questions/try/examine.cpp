@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/units.hpp"
+#include "questions/try/one_bug.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/row_text.hpp"
 #include "scenario/fault_writer.hpp"
@@ -76,11 +77,13 @@ std::string against_maelstrom(const std::string& beyond) {
                         : "that is more than Maelstrom would do: " + beyond;
 }
 
-/// One bug often has several signatures. If the smallest run of one shows another, that begins from there.
-void share_smallest_run(Tester& tester, const Smallest& smallest) {
+/// If the smallest run of one signature shows another, that begins from there. Another fixed test keeps its
+/// own run, since it may show another bug.
+void share_smallest_run(Tester& tester, const Counterexample& shrunk) {
+  const Smallest& smallest = shrunk.smallest.value();
   for (Counterexample& other : tester.trial.failures) {
     if (other.is_examined || other.row.test.steps.size() <= smallest.test.steps.size() ||
-        std::ranges::count(smallest.signatures, other.bug.name) == 0)
+        !shows(shrunk, other.bug.name) || (other.row.is_fixed() && other.run != shrunk.run))
       continue;
     const search::TestCase before = std::exchange(other.row.test, smallest.test);
     other.row.test.quiet = before.quiet;
@@ -88,6 +91,27 @@ void share_smallest_run(Tester& tester, const Smallest& smallest) {
     other.row.test.budget.reset();
     other.outcome = smallest.outcome;
   }
+}
+
+/// If an earlier failure stands for this one, this notes that, and returns true.
+bool join_earlier_failure(Tester& tester, Counterexample& failure) {
+  for (Counterexample& earlier : tester.trial.failures) {
+    if (&earlier == &failure) break;
+    if (!earlier.is_examined || earlier.is_joined || !earlier.is_new() ||
+        !(is_symptom_of(failure, earlier) || (failure.further && has_evidence_for(earlier, failure))))
+      continue;
+    earlier.symptoms.insert(failure.bug.name);
+    failure.is_examined = failure.is_joined = true;
+    failure.outcome.reset();
+    if (failure.further) return true;
+    record::Example& symptom = *tester.recorder.example_of(failure.bug);
+    const record::Example& first = *tester.recorder.example_of(earlier.bug);
+    symptom.same_as = first.same_as.empty() ? first.signature : first.same_as;
+    symptom.may_shrink = false;
+    tester.listener.joined(symptom, *tester.recorder.example_of(earlier.key_of_example()));
+    return true;
+  }
+  return false;
 }
 
 /// Whether a program may fail this candidate by design: it has fewer nodes than the program may need, or too
@@ -103,10 +127,13 @@ bool may_be_too_small(const search::TestCase& candidate, const Row& failed, cons
 }
 
 /// Runs a candidate as a test of its own, and notes the failures that it still shows.
-void test_other_failure(Tester& tester, const OtherFailure& other, const Row& failed) {
+/// The smallest run has had a full ending and the longer wait, so it need not run again.
+void test_other_failure(Tester& tester, const OtherFailure& other, const Counterexample& shrunk) {
+  const Row& failed = shrunk.row;
+  const bool has_run = shrunk.waited && shows(shrunk, other.signature);
   if (tester.recorder.has({record::Item::Of::failure, other.signature})) return;
   Row row = {std::string(kShrinking), "A run that `hearsay try` has made while it shrank another failure.",
-             other.test};
+             has_run ? shrunk.smallest.value().test : other.test};
   row.has_two_releases = failed.has_two_releases;
   row.test.quiet = failed.test.quiet;
   row.test.expectations = failed.test.expectations;
@@ -114,8 +141,12 @@ void test_other_failure(Tester& tester, const OtherFailure& other, const Row& fa
   runner::ProgressLine line(tester.listener);
   line.say_now("confirming another failure");
   const RunRequest request = tester.confirmer.request_for(Purpose::full_ending);
-  std::optional<TestResult> result = tester.confirmer.run(row, request);
+  std::optional<TestResult> result = has_run
+                                         ? TestResult(row, tester.subject, *shrunk.smallest.value().outcome)
+                                         : tester.confirmer.run(row, request);
   if (!result) return;
+  if (has_run)
+    result->outcome.programs.value().waits.outlasted = {shrunk.waited.value(), shrunk.waited.value()};
   const auto is_old = [&](const verdict::Failure& bug) {
     return !bug.is_new() || tester.confirmer.has_seen(bug);
   };
@@ -145,6 +176,7 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
              record::Example& example, TryListener& listener, std::uint64_t work,
              const ShrinkLessons& lessons) {
   constexpr std::uint64_t kWorkToWaitAgain = 8'000;
+  const std::uint64_t kept_for_report = work / 8;
   Row row = failure.row;
   row.test.quiet = row.quiet();
   if (failure.waited && !subject.server()) row.test.is_timed = false;  // else only the timed run may fail
@@ -153,7 +185,7 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
   if (failure.can_shrink)
     failure.smallest =
         shrink(runner, scenario_of(row, subject), listener,
-               {.most = work,
+               {.most = work - kept_for_report,
                 .keeps_nodes = subject.nodes.has_value(),
                 .signature = failure.bug.name,
                 .patience = work == 0 ? row.quiet() : failure.waited.value_or(row.quiet()),
@@ -181,8 +213,8 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
   }
   example.may_shrink = failure.smallest && failure.smallest->may_shrink;
   failure.is_examined = true;
+  failure.work_left = std::max(kept_for_report, work - std::min(work, failure.notes.work));
   failure.outcome.reset();
-  listener.examined(failure, example);
 }
 
 Counterexample* next_to_examine(Tester& tester) {
@@ -199,16 +231,22 @@ bool examine_next_failure(Tester& tester) {
   Counterexample* const failure = next_to_examine(tester);
   if (failure == nullptr) return false;
   failure->can_shrink &= tester.trial.has_virtual_time;
-  examine(tester.runner, tester.subject, *failure, *tester.recorder.example_of(failure->bug), tester.listener,
+  if (join_earlier_failure(tester, *failure)) return true;
+  examine(tester.runner, tester.subject, *failure,
+          failure->further ? *failure->further : *tester.recorder.example_of(failure->bug), tester.listener,
           tester.plan.keeps_going ? kToExamine / 4 : kToExamine, tester.confirmer.lessons_for(failure->stem));
   tester.work_of_shrinking += failure->notes.work;
-  if (failure->smallest) {
-    share_smallest_run(tester, *failure->smallest);
-    failure->smallest->outcome.reset();
+  if (failure->is_examined && !join_earlier_failure(tester, *failure)) {
+    if (failure->further) tester.recorder.explain(failure->key_of_example(), failure->row, *failure->further);
+    tester.listener.examined(*failure, *tester.recorder.example_of(failure->key_of_example()));
   }
-  const Row failed = failure->row;
-  for (const OtherFailure& other : std::exchange(failure->notes.others, {}))
-    test_other_failure(tester, other, failed);
+  const Counterexample shrunk = *failure;
+  failure->notes.others.clear();
+  if (failure->smallest) failure->smallest->outcome.reset();
+  for (const OtherFailure& other : shrunk.notes.others) test_other_failure(tester, other, shrunk);
+  for (Counterexample& other : tester.trial.failures)
+    if (!other.is_examined) join_earlier_failure(tester, other);
+  if (shrunk.smallest) share_smallest_run(tester, shrunk);
   return true;
 }
 

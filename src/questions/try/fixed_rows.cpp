@@ -137,7 +137,7 @@ void FixedRows::note_detection(const TestResult& result) {
   death_.reset();
   if (const auto times = result.found().tally_of(checks::kDetection);
       times && times->count > 0 && times->greatest != kNever)
-    detection_ =
+    tester_.detection =
         std::max(times->greatest - scenario::period_of_members(subject_.file) / 2, times->greatest / 2);
 }
 
@@ -150,9 +150,9 @@ void FixedRows::aim(std::span<Row> rows) {
       if (const std::optional<Confirmed> run = tester_.confirmer.test(*death_, Purpose::fixed_test))
         note_detection(run->before_wait);
     }
-    if (detection_)
+    if (tester_.detection)
       row.test.steps.back().set_at(row.test.steps.front().at() +
-                                   (*detection_ / 2 / kMillisecond + 1) * kMillisecond);
+                                   (*tester_.detection / 2 / kMillisecond + 1) * kMillisecond);
   }
 }
 

@@ -51,9 +51,8 @@ class FixedRows {
   const Subject& subject_;
   Recorder& recorder_ = tester_.recorder;
   std::uint64_t work_ = 0;
-  std::optional<Row> death_;           // This test measures the detection, and has not run yet.
-  std::optional<Duration> detection_;  // The nodes needed about so long to detect a kill.
-  bool is_slow_ = false;               // Even without faults, the nodes agree only after a longer wait.
+  std::optional<Row> death_;  // This test measures the detection, and has not run yet.
+  bool is_slow_ = false;      // Even without faults, the nodes agree only after a longer wait.
 };
 
 }  // namespace hearsay::questions

@@ -30,7 +30,7 @@ void Recorder::see(const record::Item& bug, const std::string& text, bool is_hea
 
 void Recorder::explain(const record::Item& bug, const Row& row, record::Example example) {
   const auto [each, is_first] = record_.examples.try_emplace(bug);
-  example.signature = bug.name;
+  if (bug.of != record::Item::Of::evidence) example.signature = bug.name;
   example.test = row.name;
   example.shard = shard_;
   example.folder = each->second.folder;

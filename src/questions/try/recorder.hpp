@@ -28,6 +28,7 @@ class Recorder {
   void plan(const std::vector<std::string>& tests);
   void want(const record::Item& item, const record::Wanted& wanted);
   void set_conditions(const std::string& conditions) { record_.conditions = conditions; }
+  void set_pairs(std::uint64_t pairs) { record_.pairs = pairs; }
 
   /// Returns the facts of the present run.
   record::Facts& facts() { return facts_; }

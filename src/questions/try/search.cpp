@@ -23,6 +23,8 @@ constexpr std::uint64_t kRunsToGrow = 10;
 Search::Search(Tester& tester)
     : tester_(tester), plan_(tester.plan), menu_(menu_of(tester.subject, tester.traffic)) {
   menu_.rare_lines = tester.rare_lines;
+  menu_.detection = tester.detection;
+  if (plan_.rounds != 0U) tester_.recorder.set_pairs(menu_.pairs.size());
   want_faults_of(menu_, tester_.recorder);
 }
 

@@ -7,6 +7,7 @@
 
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
 #include "questions/shrink/target.hpp"
 #include "questions/try/coverage.hpp"
@@ -21,6 +22,19 @@ namespace {
 
 /// A fixed row explains more than a drawn run, and shrinks sooner.
 bool is_simpler(const Row& row, const Row& other) { return row.is_fixed() && !other.is_fixed(); }
+
+record::Example::Urgency urgency_of(const std::string& signature, const TestResult& result,
+                                    const Subject& subject) {
+  using Urgency = record::Example::Urgency;
+  const measure::Finding* const finding = checks::finding_with(signature, result.found().findings);
+  if (finding == nullptr) return Urgency::usual;
+  if (finding->excused) return Urgency::expected;
+  if (!finding->request.empty()) return Urgency::broken;
+  const auto allows_it = [&](const scenario::Expectation& each) {
+    return each.condition.figure->name == finding->figure && each.severity == scenario::Severity::warn;
+  };
+  return std::ranges::any_of(subject.expectations, allows_it) ? Urgency::expected : Urgency::usual;
+}
 
 record::Item item_of(const verdict::Failure& bug) {
   return {bug.is_new() ? record::Item::Of::failure : record::Item::Of::known_failure, bug.signature()};
@@ -42,7 +56,10 @@ void Tester::warn(const std::string& signature, const Confirmed& run, const std:
                   bool is_headline) {
   const record::Item warning = {record::Item::Of::warning, signature};
   if (recorder.example_of(warning) == nullptr)
-    recorder.explain(warning, run.row, {.text = text, .scenario = toml_of(run.row, subject)});
+    recorder.explain(warning, run.row,
+                     {.text = text,
+                      .scenario = toml_of(run.row, subject),
+                      .urgency = urgency_of(signature, run.result, subject)});
   recorder.see(warning, text, is_headline);
 }
 
@@ -78,7 +95,12 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
                             .has_untested_blame = bug.finding.has_untested_blame,
                             .work = run.result.found().work,
                             .outcome = bare_copy_of(run.result.outcome),
-                            .stem = checks::stem_of(bug.finding)};
+                            .stem = checks::stem_of(bug.finding),
+                            .finding = bug.finding,
+                            .run = runs_with_bugs};
+  for (const measure::Finding& each : run.result.found().findings)
+    if (each.counts_as == bug.finding.counts_as)
+      failure.finding.places.insert(each.places.begin(), each.places.end());
   if (run.waited && bug.may_mend()) {
     failure.waited = row.quiet();
     if (!run.waited->has_progress && confirmer.quiet() <= kUsualQuiet)
@@ -98,7 +120,10 @@ void Tester::note_failure(Counterexample failure, record::Example example, bool 
       is_headline);
   const auto earlier = std::ranges::find(trial.failures, failure.bug, &Counterexample::bug);
   const bool is_first = earlier == trial.failures.end();
-  if (!is_first && (!is_simpler(failure.row, earlier->row) || earlier->is_examined)) return;
+  const bool is_further = !is_first && (!is_simpler(failure.row, earlier->row) || earlier->is_examined);
+  if (is_further && !(plan.keeps_going && failure.is_new() && failure.names_a_symptom &&
+                      failure.row.is_fixed() && trial.has_virtual_time))
+    return;
 
   Row row = failure.row;
   if (failure.waited) {
@@ -108,8 +133,14 @@ void Tester::note_failure(Counterexample failure, record::Example example, bool 
   }
   example.scenario = failure.original = toml_of(row, subject);
   example.may_shrink = failure.is_new() && failure.can_shrink && trial.has_virtual_time;
+  if (is_further) {
+    example.signature = failure.bug.name;
+    failure.further = std::move(example);
+    return trial.failures.push_back(std::move(failure));
+  }
   const record::Example* const recorded = recorder.example_of(failure.bug);
-  failure.is_examined = recorded != nullptr && !recorded->story.empty() && !recorded->thresholds.empty();
+  failure.is_examined = recorded != nullptr && ((!recorded->story.empty() && !recorded->thresholds.empty()) ||
+                                                !recorded->same_as.empty());
   if (!failure.is_examined) recorder.explain(failure.bug, row, std::move(example));
   if (is_first)
     trial.failures.push_back(std::move(failure));
@@ -124,6 +155,7 @@ bool Tester::note_bugs(const Confirmed& run) {
   std::erase_if(bugs, [&](const verdict::Failure& bug) {
     return bug.may_mend() && bug.is_new() && !confirmer.has_seen(bug) && run.end != Confirmed::End::fails;
   });
+  ++runs_with_bugs;
   const bool are_all_old =
       std::ranges::all_of(bugs, [this](const auto& bug) { return confirmer.has_seen(bug); });
   for (const verdict::Failure& bug : bugs) {

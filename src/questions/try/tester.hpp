@@ -31,7 +31,9 @@ struct Tester {
   search::Traffic traffic = {};             ///< in that run
   std::set<std::string> calm_phrases = {};  ///< of its logs
   search::RareLines rare_lines = {};
+  std::optional<Duration> detection = {};  ///< The nodes have needed about so long to detect a kill.
   std::uint64_t work_of_shrinking = 0;
+  std::uint64_t runs_with_bugs = 0;
 
   bool has_its_warning() const {
     return !plan.warning.empty() && recorder.has({record::Item::Of::warning, plan.warning});

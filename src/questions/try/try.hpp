@@ -56,7 +56,18 @@ struct Counterexample {
   bool is_examined = false;
   std::optional<Smallest> smallest = {};
   ShrinkNotes notes = {};
+  std::uint64_t work_left = 0;  ///< What shrinking has left of its budget for the report.
+  measure::Finding finding = {};
+  std::uint64_t run = 0;  ///< The failures of one run have the same number.
+  /// A fixed test has shown a signature that has an example already. This one is recorded only if it needs
+  /// other steps.
+  std::optional<record::Example> further = {};
+  std::set<std::string> symptoms = {};  ///< The other signatures for which this failure stands.
+  bool is_joined = false;               ///< An earlier failure stands for this one.
 
+  record::Item key_of_example() const {
+    return further ? record::Item{record::Item::Of::evidence, bug.name + " / " + row.name} : bug;
+  }
   bool is_new() const { return bug.of == record::Item::Of::failure; }
 };
 
@@ -83,6 +94,9 @@ class TryListener : public runner::Listener {
 
   /// A new failure has got its thresholds and its smallest run, as far as there are any.
   virtual void examined(const Counterexample& /*failure*/, record::Example& /*example*/) {}
+
+  /// A signature has turned out to be a further symptom of a failure that was examined.
+  virtual void joined(record::Example& /*symptom*/, const record::Example& /*failure*/) {}
 
   /// The program is slow. A sentence says what the other runs will cost.
   virtual void takes_long(const std::string& /*sentence*/) {}
@@ -111,9 +125,9 @@ struct Trial {
 /// if `only` names no test of this program.
 Trial try_program(runner::Runner& runner, const TryPlan& plan, record::Record& record, TryListener& listener);
 
-inline constexpr std::uint64_t kToExamine = 400'000;  // steps of work
+inline constexpr std::uint64_t kToExamine = 400'000;  // The steps of work to shrink and explain one failure.
 
-/// Finds how much a failure takes, and its smallest run. It adds them to the example, and tells the listener.
+/// Finds how much a failure takes, and its smallest run. It adds them to the example.
 /// Without `work`, it only finds the story of the run as it is.
 void examine(runner::Runner& runner, const Subject& subject, Counterexample& failure,
              record::Example& example, TryListener& listener, std::uint64_t work,

@@ -43,9 +43,12 @@ class Turns final : private runner::Watch {
   }
 
  private:
-  /// The dearer a run of the program is, the fewer generated runs keep a simple test waiting.
+  /// The dearer a run of the program is, the fewer generated runs keep a simple test waiting. A search that
+  /// keeps going makes all runs anyway, so the simple tests come before the long wait for any generated
+  /// failure.
   std::size_t runs_before_row() const {
     constexpr std::uint64_t kMost = 5;
+    if (tester_.plan.keeps_going) return 0;
     return std::min(
         kMost, tester_.subject.profile().work_before_row / std::max<std::uint64_t>(tester_.calm_work, 1));
   }

@@ -36,6 +36,9 @@ struct Field {
   const char* key;
   Value Struct::*member;
   std::uint64_t most = kMostCount;
+  bool may_lack = false;  ///< An older schema lacks the key, and the member keeps its default.
+
+  constexpr Field optional() const { return {key, member, most, true}; }
 };
 template <typename Struct, typename Value, typename... Most>
 Field(const char*, Value Struct::*, Most...) -> Field<Struct, Value>;
@@ -145,7 +148,8 @@ Value value_in(const Json& json, std::uint64_t most = kMostCount) {
     for (const Json& each : json) value.insert(value.end(), value_in<typename Value::value_type>(each));
   } else {
     const auto read = [&]<typename Member>(const Field<Value, Member>& field) {
-      value.*field.member = field_in<Member>(json, field.key, field.most);
+      if (!field.may_lack || json.contains(field.key))
+        value.*field.member = field_in<Member>(json, field.key, field.most);
     };
     std::apply([&](const auto&... field) { (read(field), ...); }, Declared<Value>::kFields);
   }

@@ -14,9 +14,14 @@ namespace hearsay::record {
 
 template <>
 struct Declared<Item::Of> {
-  static constexpr std::array<std::string_view, 12> kWords = {"failure", "known", "warning",   "fault",
-                                                              "action",  "check", "role",      "knob",
-                                                              "feature", "entry", "assertion", "survived"};
+  static constexpr std::array<std::string_view, 14> kWords = {
+      "failure", "known",   "warning", "fault",     "action",   "check", "role",
+      "knob",    "feature", "entry",   "assertion", "survived", "pair",  "evidence"};
+};
+
+template <>
+struct Declared<Example::Urgency> {
+  static constexpr std::array<std::string_view, 3> kWords = {"broken", "usual", "expected"};
 };
 
 template <>
@@ -67,14 +72,22 @@ struct Declared<Wanted> {
 
 template <>
 struct Declared<Example> {
-  static constexpr std::tuple kFields = {
-      Field{"signature", &Example::signature}, Field{"kind", &Example::kind},
-      Field{"test", &Example::test},           Field{"text", &Example::text},
-      Field{"known", &Example::why_known},     Field{"thresholds", &Example::thresholds},
-      Field{"story", &Example::story},         Field{"log", &Example::log},
-      Field{"folder", &Example::folder},       Field{"repeat", &Example::repeat},
-      Field{"scenario", &Example::scenario},   Field{"shard", &Example::shard},
-      Field{"check", &Example::check},         Field{"may_shrink", &Example::may_shrink}};
+  static constexpr std::tuple kFields = {Field{"signature", &Example::signature},
+                                         Field{"kind", &Example::kind},
+                                         Field{"test", &Example::test},
+                                         Field{"text", &Example::text},
+                                         Field{"known", &Example::why_known},
+                                         Field{"thresholds", &Example::thresholds},
+                                         Field{"story", &Example::story},
+                                         Field{"log", &Example::log},
+                                         Field{"folder", &Example::folder},
+                                         Field{"repeat", &Example::repeat},
+                                         Field{"scenario", &Example::scenario},
+                                         Field{"shard", &Example::shard},
+                                         Field{"check", &Example::check},
+                                         Field{"may_shrink", &Example::may_shrink},
+                                         Field{"same_as", &Example::same_as}.optional(),
+                                         Field{"urgency", &Example::urgency}.optional()};
 };
 
 template <>
@@ -99,13 +112,14 @@ template <>
 struct Declared<Record> {
   static constexpr std::tuple kFields = {Field{"conditions", &Record::conditions},
                                          Field{"tests", &Record::tests}, Field{"wanted", &Record::wanted},
-                                         Field{"examples", &Record::examples}};
+                                         Field{"examples", &Record::examples},
+                                         Field{"pairs", &Record::pairs}.optional()};
 };
 
 namespace {
 
-constexpr std::string_view kSchemaOfSearch = "hearsay/search/4";
-constexpr std::string_view kSchemaOfNights = "hearsay/nights/2";
+constexpr std::string_view kSchemaOfSearch = "hearsay/search/5";
+constexpr std::string_view kSchemaOfNights = "hearsay/nights/3";
 
 /// Names of files and lines of logs may have invalid UTF-8, which is replaced.
 std::string dumped(const Json& json, int indent) {
@@ -123,7 +137,7 @@ Record record_in(const Json& json) {
 
 Record search_in(const Json& json) {
   const auto schema = field_in<std::string>(json, "schema");
-  if (schema == kSchemaOfSearch) return record_in(json);
+  if (schema == kSchemaOfSearch || schema == "hearsay/search/4") return record_in(json);
   if (schema == "hearsay/try/1")
     return json.contains("record") && !json["record"].is_null() ? record_in(json["record"])
                                                                 : old_result_in(json);
@@ -137,7 +151,7 @@ Nights nights_in(const Json& json) {
   Nights nights;
   if (schema == "hearsay/nights/1")
     nights = old_nights_in(json);
-  else if (schema != kSchemaOfNights)
+  else if (schema != kSchemaOfNights && schema != "hearsay/nights/2")
     throw Damage(fmt::format("its schema is {}, not \"{}\"", shown(schema), kSchemaOfNights));
   else
     for_each_in(json, "nights", [&](const Json& night) {

@@ -64,8 +64,8 @@ void join_part(Part& own, const Part& other) {
 /// A run that was shrunk explains most. A fixed test explains more than a generated run.
 void join_example(Example& own, const Example& other) {
   const auto rank_of = [](const Example& each) {
-    return std::tuple(each.story.empty(), each.test == kGenerated, each.scenario.empty(), each.shard,
-                      each.log.empty());
+    return std::tuple(each.story.empty(), each.same_as.empty(), each.test == kGenerated,
+                      each.scenario.empty(), each.shard, each.log.empty());
   };
   if (rank_of(other) < rank_of(own)) own = other;
 }
@@ -130,6 +130,7 @@ void join(Wanted& own, const Wanted& other) {
 
 void join(Record& own, const Record& other) {
   raise(own.conditions, other.conditions);
+  raise(own.pairs, other.pairs);
   unite(own.tests, other.tests, [](Test& one, const Test& two) { join(one, two); });
   unite(own.parts, other.parts, join_part);
   unite(own.wanted, other.wanted, [](Wanted& one, const Wanted& two) { join(one, two); });

@@ -41,6 +41,9 @@ struct Item {
     entry,      ///< It is an entry of [[known]].
     assertion,  ///< It is an assertion that should hold in some run.
     survived,   ///< It is a kind of fault that hit in a run without a new failure.
+    pair,       ///< The name is the number of a pair of steps.
+    evidence,  ///< A further example of a signature, with other kinds of step. The name has the signature and
+               ///< the test.
   };
 
   Of of = Of::failure;
@@ -119,6 +122,13 @@ struct Wanted {
 
 /// The run that explains a signature.
 struct Example {
+  /// The order of warnings.
+  enum class Urgency : std::uint8_t {
+    broken,  ///< A bound is missed, or an invariant is broken.
+    usual,
+    expected,  ///< Its fault explains it, or the description allows it.
+  };
+
   std::string signature = {};
   std::string kind = {};  ///< It is the kind of the flaw, or empty.
   std::string test = {};  ///< It is the name of the test that showed it.
@@ -133,6 +143,9 @@ struct Example {
   std::uint64_t shard = 1;
   std::string check = {};   ///< It names the check that found the failure. It may be empty.
   bool may_shrink = false;  ///< The minimizer has not come to its end, so a smaller run may fail, too.
+  std::string same_as =
+      {};  ///< The signature of the failure of which this is a further symptom. It may be empty.
+  Urgency urgency = Urgency::usual;
 };
 
 /// What one shard has done besides the fixed tests.
@@ -173,6 +186,7 @@ struct Record {
   std::map<std::uint32_t, Part> parts = {};
   std::map<Item, Wanted> wanted = {};
   std::map<Item, Example> examples = {};
+  std::uint64_t pairs = 0;  ///< The number of pairs of steps that the search could test.
 
   bool has_finished(std::uint32_t shard) const;
 

@@ -49,7 +49,9 @@ class Conclusions {
         .runs = total_.runs,
         .lines = lines_of_runs(record),
         .counts = total_.counts,
-        .has_stopped = !record.parts.empty() && count_parts(&Part::has_stopped) == record.parts.size()};
+        .has_stopped = !record.parts.empty() && count_parts(&Part::has_stopped) == record.parts.size(),
+        .pairs = record.pairs,
+        .tested_pairs = counts_of(total_.counts, Of::pair).size()};
   }
 
   Summary draw() && {
@@ -87,11 +89,21 @@ class Conclusions {
       Bug bug = {item.of, record_.examples.contains(item) ? record_.examples.at(item) : Example(),
                  sighting.runs};
       bug.example.signature = item.name;
+      for (const auto& [key, example] : record_.examples)
+        if (key.of == Of::evidence && example.signature == item.name && bug.is_new())
+          bug.more_evidence.push_back(example);
       const double first = static_cast<double>(sighting.at) * (bug.example.test == kGenerated ? scale : 1);
       bug.first_run = static_cast<std::uint64_t>(std::min(first, static_cast<double>(total_.runs)));
       sorted.emplace(std::pair(sighting.at, sighting.place), std::move(bug));
     }
     summary_.bugs = values_of(std::move(sorted));
+    // Shards may disagree on which symptom leads. Only an earlier, distinct failure can stand for another
+    // one.
+    std::set<std::string> distinct;
+    for (Bug& bug : summary_.bugs) {
+      if (!distinct.contains(bug.example.same_as)) bug.example.same_as.clear();
+      if (bug.is_distinct()) distinct.insert(bug.example.signature);
+    }
   }
 
   void list_generated_runs() {
@@ -209,7 +221,7 @@ class Conclusions {
 }  // namespace
 
 const Bug* Summary::first_new() const {
-  const auto found = std::ranges::find_if(bugs, &Bug::is_new);
+  const auto found = std::ranges::find_if(bugs, &Bug::is_distinct);
   return found == bugs.end() ? nullptr : &*found;
 }
 

@@ -36,8 +36,11 @@ struct Bug {
   Example example = {};
   std::uint64_t runs = 1;
   std::uint64_t first_run = 0;
+  std::vector<Example> more_evidence = {};  ///< Other kinds of step lead to the same signature.
 
   bool is_new() const { return standing == Item::Of::failure; }
+  /// Whether it counts as one new failure, and not as a further symptom of another one.
+  bool is_distinct() const { return is_new() && example.same_as.empty(); }
   bool warns() const { return standing == Item::Of::warning; }
 };
 
@@ -61,7 +64,9 @@ struct Summary {
   std::vector<Gap> gaps = {};
   std::vector<std::string> undecided = {};  ///< These tests keep the search from passing.
   std::string unfinished =
-      {};  ///< It says what has not come to its end, such as "part 2 of 4". It may be empty.
+      {};                   ///< It says what has not come to its end, such as "part 2 of 4". It may be empty.
+  std::uint64_t pairs = 0;  ///< The number of pairs of steps that the search could test.
+  std::uint64_t tested_pairs = 0;
 
   /// Returns null if there is none.
   const Bug* first_new() const;

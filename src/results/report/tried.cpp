@@ -29,6 +29,7 @@ std::string about_failure(const record::Example& failure) {
   for (const auto* lines : {&failure.thresholds, &failure.story, &failure.log})
     if (!lines->empty()) text += fmt::format("{}\n\n", fmt::join(*lines, "\n"));
   if (!failure.signature.empty()) text += fmt::format("signature: {}\n", failure.signature);
+  if (!failure.same_as.empty()) text += fmt::format("the same failure as: {}\n", failure.same_as);
   if (!failure.folder.empty()) text += fmt::format("logs, messages and the page: {}\n", failure.folder);
   if (!failure.repeat.empty()) text += fmt::format("to reproduce: {}\n", failure.repeat);
   return printable(text, "\n\t");
@@ -60,7 +61,8 @@ nlohmann::ordered_json coverage_object(const record::Summary& summary) {
                                   [](const record::Gap& gap) {
                                     return nlohmann::ordered_json{{"what", gap.what}, {"needs", gap.needs}};
                                   })},
-          {"undecided", summary.undecided}};
+          {"undecided", summary.undecided},
+          {"pairs", {{"tested", summary.tested_pairs}, {"all", summary.pairs}}}};
 }
 
 nlohmann::ordered_json failure_object(const record::Bug& bug) {
@@ -77,7 +79,14 @@ nlohmann::ordered_json failure_object(const record::Bug& bug) {
           {"count", bug.runs},
           {"known", text_or_null(failure.why_known)},
           {"scenario", failure.scenario},
-          {"may_shrink", failure.may_shrink}};
+          {"may_shrink", failure.may_shrink},
+          {"same_as", text_or_null(failure.same_as)},
+          {"more_evidence", array_of(bug.more_evidence, [](const record::Example& each) {
+             return nlohmann::ordered_json{
+                 {"row", each.test},         {"text", each.text},     {"thresholds", each.thresholds},
+                 {"story", each.story},      {"folder", each.folder}, {"repeat", each.repeat},
+                 {"scenario", each.scenario}};
+           })}};
 }
 
 nlohmann::ordered_json line_object(const record::Line& line, const record::Summary& summary) {
@@ -150,8 +159,10 @@ std::string to_markdown(const Tried& tried) {
   for (const record::Trend& trend : tried.trends)
     trends.add({printable(trend.example.signature), std::string(trend.word()), trend.text});
   if (!tried.trends.empty()) text += '\n' + trends.markdown();
-  for (const record::Bug& bug : summary.bugs)
+  for (const record::Bug& bug : summary.bugs) {
     if (bug.is_new()) text += markdown_block(about_failure(bug.example));
+    for (const record::Example& each : bug.more_evidence) text += markdown_block(about_failure(each));
+  }
   return text;
 }
 

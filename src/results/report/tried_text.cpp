@@ -27,6 +27,8 @@ std::string text_of_coverage(const record::Summary& summary, std::size_t width) 
       wrapped(fmt::format("Faults: {}. Checks: {}.", all_of(faults, ", "), all_of(summary.checks, "; ")), 0,
               width) +
       '\n';
+  if (summary.pairs > 0)
+    text += fmt::format("Pairs of faults: {} of {} tested.\n", summary.tested_pairs, summary.pairs);
   if (!summary.gaps.empty()) text += "Not tested:\n";
   std::vector<std::pair<std::string, std::vector<std::string>>> by_need;
   for (const record::Gap& gap : summary.gaps) {
@@ -42,17 +44,36 @@ std::string text_of_coverage(const record::Summary& summary, std::size_t width) 
 
 /// A signature is never cut or wrapped, since users copy it.
 std::string table_of_signatures(std::vector<record::Bug> bugs, const TextStyle& style) {
-  std::ranges::stable_sort(bugs, {}, &record::Bug::warns);
+  using Urgency = record::Example::Urgency;
+  std::ranges::stable_sort(
+      bugs, {}, [](const record::Bug& bug) { return std::pair(bug.warns(), bug.example.urgency); });
+  const std::string indent(15, ' ');
   std::string text = "         runs  signature\n";
+  const auto add_row = [&](std::string_view word, const record::Bug& bug) {
+    text += fmt::format("  {}  {:>4}  {}\n",
+                        coloured(bug.is_new() ? Verdict::fail : Verdict::inconclusive, word, style), bug.runs,
+                        printable(bug.example.signature));
+  };
+  const auto add_place = [&](const record::Example& example, const std::string& lead) {
+    const std::string where = example.folder.empty() ? example.repeat : "look in " + example.folder;
+    if (!where.empty()) text += line_of_command(indent + lead, printable(where), style);
+  };
+  bool has_expected = false;
   for (const record::Bug& bug : bugs) {
-    const std::string where =
-        bug.example.folder.empty() ? bug.example.repeat : "look in " + bug.example.folder;
-    text += fmt::format(
-        "  {}  {:>4}  {}\n",
-        coloured(bug.is_new() ? Verdict::fail : Verdict::inconclusive, word_of(bug.standing), style),
-        bug.runs, printable(bug.example.signature));
-    if (!where.empty()) text += line_of_command(std::string(15, ' '), printable(where), style);
-    if (bug.example.may_shrink) text += std::string(15, ' ') + "`hearsay shrink` may find a smaller run\n";
+    if (!bug.example.same_as.empty()) continue;
+    if (bug.example.urgency == Urgency::expected && !std::exchange(has_expected, true))
+      text += "  Expected under their faults, or allowed by the description:\n";
+    add_row(word_of(bug.standing), bug);
+    std::vector<record::Example> more = bug.more_evidence;
+    for (const record::Bug& other : bugs)
+      if (bug.is_new() && other.example.same_as == bug.example.signature) {
+        add_row(" also", other);
+        more.insert(more.end(), other.more_evidence.begin(), other.more_evidence.end());
+      }
+    add_place(bug.example, "");
+    if (bug.example.may_shrink) text += indent + "`hearsay shrink` may find a smaller run\n";
+    for (const record::Example& each : more)
+      add_place(each, fmt::format("other steps, in \"{}\": ", each.test));
   }
   return text;
 }
@@ -66,7 +87,8 @@ std::string counts_of_lines(const record::Summary& summary) {
 }
 
 std::string sentence_of_verdict(const record::Summary& summary) {
-  const auto count = static_cast<std::uint64_t>(std::ranges::count_if(summary.bugs, &record::Bug::is_new));
+  const auto count =
+      static_cast<std::uint64_t>(std::ranges::count_if(summary.bugs, &record::Bug::is_distinct));
   const bool has_known =
       std::ranges::count(summary.bugs, record::Item::Of::known_failure, &record::Bug::standing) > 0;
   const std::string_view noun = has_known ? "new failure" : "failure";

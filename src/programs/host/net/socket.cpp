@@ -219,6 +219,8 @@ std::int64_t Socket::send(std::string_view bytes, const std::optional<Address>& 
   if (!connection_ || connection_->is_over() || connection_->tcp.is_finished()) return -EPIPE;
   if (is_connecting() || room() == 0) return -EAGAIN;
   const std::size_t count = connection_->tcp.write(bytes, stack_.now_);
+  connection_->has_sent_last = true;
+  connection_->waits_since = kNever;
   stack_.settle(connection_);
   return static_cast<std::int64_t>(count);
 }
@@ -288,12 +290,15 @@ Socket::Received Socket::receive(std::size_t most, bool peeks) {
   if (tcp.unread().empty()) {
     if (tcp.peer_has_finished()) return {};
     if (const int error = take_error()) return {.error = -error};
+    connection_->waits_since = std::min(connection_->waits_since, stack_.now_);
     return {.error = connection_->is_over() || reads_no_more_ ? 0 : -EAGAIN};
   }
   Received received = {.bytes = std::string(tcp.unread().substr(0, most))};
   received.size = received.bytes.size();
   if (peeks) return received;
   tcp.read(received.size);
+  connection_->has_sent_last = false;
+  connection_->waits_since = kNever;
   stack_.settle(connection_);
   return received;
 }

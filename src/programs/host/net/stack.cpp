@@ -67,6 +67,16 @@ bool Stack::has_unread_input() const {
   });
 }
 
+std::vector<Stack::Reader> Stack::waiting_readers() const {
+  std::vector<Reader> all;
+  for (const auto& [ends, each] : connections_)
+    if (each->waits_since != kNever && each->socket != nullptr && !each->is_of_client && !each->is_over() &&
+        !each->tcp.peer_has_finished() && each->tcp.unread().empty())
+      all.push_back({ends.first, ends.second, each->waits_since,
+                     each->has_sent_last && !had_listener_.contains(ends.first.port)});
+  return all;
+}
+
 void Stack::note_outside(std::string what) {
   if (outside_.size() < kMostOutside && !what.empty()) outside_.insert(std::move(what));
 }
@@ -99,18 +109,22 @@ Address Stack::source_for(const Address& to) const {
                                                              : directory_.address(machine_);
 }
 
-std::uint16_t Stack::free_port() {
+std::uint16_t Stack::free_port_of(std::size_t machine, std::uint32_t number) {
+  constexpr std::size_t kApart = 1'031;
   constexpr std::uint32_t kFirst = 32'768;
-  constexpr std::uint32_t kCount = 28'232;
-  static_assert(kCount > kMostSockets);
+  return static_cast<std::uint16_t>(kFirst + (machine * kApart + number) % kFreePorts);
+}
+
+std::uint16_t Stack::free_port() {
+  static_assert(kFreePorts > kMostSockets);
   std::uint32_t& given = host_ != nullptr ? host_->ports_given : ports_given_;
   const auto has = [](std::uint16_t port) {
     return [port](const Stack* stack) { return stack->bound_.contains(port); };
   };
   for (std::uint32_t tries = 0;; ++tries)
-    if (const auto port = static_cast<std::uint16_t>(kFirst + given++ % kCount);
+    if (const std::uint16_t port = free_port_of(host_ != nullptr ? 0 : machine_, given++);
         !bound_.contains(port) &&
-        (host_ == nullptr || tries > kCount || std::ranges::none_of(host_->machines, has(port))))
+        (host_ == nullptr || tries > kFreePorts || std::ranges::none_of(host_->machines, has(port))))
       return port;
 }
 

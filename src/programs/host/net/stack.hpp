@@ -33,6 +33,7 @@ struct Connection;
 class Stack {
  public:
   static constexpr std::size_t kMostSockets = 4'096;  ///< more fail with ENFILE
+  static constexpr std::uint32_t kFreePorts = 28'232;
   static constexpr std::size_t kMostOutside = 16;
   static constexpr std::size_t kMostLeaving = 200'000;
   static constexpr std::size_t kMostLeavingBytes = std::size_t{64}
@@ -92,6 +93,21 @@ class Stack {
 
   /// Whether a connection or a datagram waits for a program to take it.
   bool has_unread_input() const;
+
+  /// An open connection from which a program wants to read.
+  struct Reader {
+    Address local;
+    Address remote;
+    Tick since;
+    bool awaits_answer;  ///< The program has opened it, and has sent last.
+  };
+  std::vector<Reader> waiting_readers() const;
+  bool has_connection(const Address& local, const Address& remote) const {
+    return is_on_ && connections_.contains({local, remote});
+  }
+
+  /// Each machine hands out its free ports from another one on, as Linux does. No random number decides that.
+  static std::uint16_t free_port_of(std::size_t machine, std::uint32_t number);
 
   /// The ports that have a TCP listener, or a UDP socket that was bound to them; ascending.
   std::vector<std::uint16_t> ports(Protocol protocol) const;

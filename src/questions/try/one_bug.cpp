@@ -1,0 +1,64 @@
+#include "questions/try/one_bug.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "programs/checks/flaws.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+/// Each action is a kind of its own.
+std::set<std::string> kinds_of_step(const Counterexample& failure) {
+  std::set<std::string> kinds;
+  for (const search::Step& step : (failure.smallest ? failure.smallest->test : failure.row.test).steps)
+    if (step.effect != scenario::Effect::settles)
+      kinds.insert(step.effect == scenario::Effect::asks ? scenario::action_of(step) : step.kind);
+  return kinds;
+}
+
+/// Whether running nodes miss each other.
+bool is_split(const measure::Finding& finding) {
+  const std::string& kind = finding.flaw.kind;
+  return (kind == checks::kNeverMerges.kind || kind == checks::kStaysDead.kind ||
+          kind == checks::kNeverJoins.kind) &&
+         finding.scope.sides.size() == 2;
+}
+
+/// The first side of a split has the node that is missed, and the second has those that miss it.
+bool are_two_sides(const measure::Finding& one, const measure::Finding& other) {
+  const auto misses = [](const measure::Finding& by, const measure::Finding& of) {
+    return std::ranges::count(of.scope.sides.back(), by.scope.sides.front().front()) > 0;
+  };
+  return is_split(one) && is_split(other) && misses(one, other) && misses(other, one);
+}
+
+}  // namespace
+
+bool shows(const Counterexample& shrunk, const std::string& signature) {
+  return shrunk.smallest &&
+         std::ranges::count(shrunk.smallest->bugs, signature, &verdict::Failure::signature) > 0;
+}
+
+bool is_symptom_of(const Counterexample& other, const Counterexample& shrunk) {
+  if (!shrunk.names_a_symptom || !other.names_a_symptom || !other.is_new()) return false;
+  if (other.run == shrunk.run && are_two_sides(other.finding, shrunk.finding)) return true;
+  if (!shrunk.smallest) return false;
+  const bool are_splits = is_split(other.finding) && is_split(shrunk.finding);
+  const bool has_same_steps = kinds_of_step(other) == kinds_of_step(shrunk);
+  const bool is_candidate = other.row.name == kShrinking;
+  if (are_splits && has_same_steps && (other.smallest || is_candidate) &&
+      (other.finding.flaw.kind == shrunk.finding.flaw.kind || shows(shrunk, other.bug.name)))
+    return true;
+  if (other.smallest) return has_same_steps && shows(other, shrunk.bug.name) && shows(shrunk, other.bug.name);
+  return (other.run == shrunk.run || is_candidate) && shows(shrunk, other.bug.name) &&
+         !shrunk.smallest->may_shrink && !shrunk.notes.without_target.contains(other.bug.name);
+}
+
+bool has_evidence_for(const Counterexample& shrunk, const Counterexample& other) {
+  return (shrunk.bug == other.bug || shrunk.symptoms.contains(other.bug.name) ||
+          shows(shrunk, other.bug.name)) &&
+         std::ranges::includes(kinds_of_step(other), kinds_of_step(shrunk));
+}
+
+}  // namespace hearsay::questions
