@@ -64,7 +64,14 @@ void AfterTheRead::write_again() {
   if (!needs_last_writes()) return;
   write_once();
   if (goes_on()) await_writers();
-  if (scenario_.programs.server && (!has_new_failure() || haste_.wanted == checks::kNeverDelivers.kind))
+  // `check` ignores a failure that its baseline has, so a lost version must not hide a mute cluster.
+  const bool has_only_losses =
+      !haste_.is_in_search && !scenario_.programs.is_second_run &&
+      std::ranges::all_of(checks::mistakes_in(world_.found()), [](const measure::Finding& each) {
+        return checks::figure_named(each.figure)->is_loss || each.figure == checks::kDiverged;
+      });
+  if (scenario_.programs.server &&
+      (!has_new_failure() || has_only_losses || haste_.wanted == checks::kNeverDelivers.kind))
     repeat_workload();
 }
 

@@ -18,6 +18,7 @@
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
+#include "programs/checks/signature.hpp"
 #include "programs/phases.hpp"
 #include "programs/second_runs.hpp"
 #include "programs/time_modes.hpp"
@@ -102,6 +103,7 @@ class BufferedRun final : private engine::Observer, private measure::EventSink {
 
   /// Tells the observer what happened.
   measure::Outcome report(engine::Observer& observer) {
+    checks::hide_secrets_in_signatures(scenario_, found().findings);
     observer.ready({});
     for (const Version version : published_) observer.published(version);
     for (const Learned& each : learned_) observer.learned(each.version, each.at, each.holders, each.commits);

@@ -55,6 +55,12 @@ void guard(const GuardedBug& bug, const scenario::Scenario& failure, search::Tes
   if (!bug.signature.empty() && !scenario::is_regression_test(failure))
     test.expectations.push_back(scenario::expectation_of_absence(
         scenario::without_secrets(bug.signature, scenario::secrets_of(failure))));
+  // A written expectation does not pass if its check has not run.
+  if (const checks::Figure* const own = bug.shown ? checks::figure_named(bug.shown->finding.figure) : nullptr;
+      own != nullptr && own->counts_findings() &&
+      std::ranges::none_of(test.expectations,
+                           [own](const auto& each) { return each.condition.figure == own; }))
+    test.expectations.push_back(scenario::expectation_of_none(*own));
   test.budget.reset();
   // A fixed program may need longer to recover from the longer faults.
   if (failure.programs.server && bug.shown && bug.shown->finding.ending)

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <functional>
 #include <map>
+#include <span>
 
 #include "base/text.hpp"
 #include "scenario/compose/service.hpp"
@@ -18,6 +19,7 @@ namespace hearsay::scenario {
 namespace {
 
 constexpr const char* kKeyOfSecrets = "secrets";
+constexpr std::size_t kMostSources = 16;
 constexpr std::size_t kUnmistakable = 8;  // A secret of this length is not a part of another word by chance.
 
 std::optional<std::string> inherited_variable(const std::string& name) {
@@ -25,16 +27,16 @@ std::optional<std::string> inherited_variable(const std::string& name) {
   return value == nullptr ? std::nullopt : std::optional<std::string>(value);
 }
 
-std::optional<std::string> value_from(const std::vector<std::string>& sources, const std::string& name) {
-  for (const std::string& source : sources)
-    if (source == kFromEnvironment) {
-      if (std::optional<std::string> value = inherited_variable(name)) return value;
-    } else if (const compose::Variables all =
-                   compose::variables_in(text_of_secret_file(source), source, inherited_variable);
-               all.contains(name)) {
-      return all.at(name);
-    }
-  return {};
+/// A line of a file may use the variables of the environment, and those of the later sources.
+std::optional<std::string> value_from(std::span<const std::string> sources, const std::string& name) {
+  if (sources.empty()) return {};
+  const auto outer = [&](const std::string& other) {
+    return inherited_variable(other) ? inherited_variable(other) : value_from(sources.subspan(1), other);
+  };
+  if (sources.front() == kFromEnvironment) return outer(name);
+  const compose::Variables all =
+      compose::variables_in(text_of_secret_file(sources.front()), sources.front(), outer);
+  return all.contains(name) ? all.at(name) : value_from(sources.subspan(1), name);
 }
 
 /// Returns the value of each entry. A key such as "TOKEN/2" names a second variable TOKEN, from other
@@ -46,9 +48,12 @@ std::map<std::string, std::string> secrets_by_key(const Table& tree) {
                                    : nodes->node.as<Table>()->find(kKeyOfSecrets);
   if (listed == nullptr) return {};
   const Table* const table = listed->node.as<Table>();
-  if (table == nullptr ||
-      !std::ranges::all_of(table->members, [](const Member& each) { return each.node.is_array_of<Text>(); }))
-    fail(listed->node.where, R"("secrets" must be a table such as { API_TOKEN = ["environment", ".env"] })");
+  if (table == nullptr || !std::ranges::all_of(table->members, [](const Member& each) {
+        return each.node.is_array_of<Text>() && each.node.as<Array>()->size() <= kMostSources;
+      }))
+    fail(
+        listed->node.where,
+        R"("secrets" must be a table such as { API_TOKEN = ["environment", ".env"] }, with at most 16 sources for each)");
   std::map<std::string, std::string> all;
   for (const Member& entry : table->members) {
     const std::string name = entry.key.substr(0, entry.key.find('/'));
@@ -142,13 +147,13 @@ void declare_secrets(Table& tree, const std::vector<OuterVariable>& variables) {
   for (const OuterVariable& variable : variables) {
     const auto has_it = [&](const std::string& secret) {
       return secret == variable.value ||
-             (variable.value.size() >= kUnmistakable && secret.find(variable.value) != std::string::npos);
+             (variable.value.size() >= kLeastSecret && secret.find(variable.value) != std::string::npos);
     };
     if (variable.value.empty() ||
         (secrets_in_variable(variable.name, variable.value).empty() && std::ranges::none_of(by_use, has_it)))
       continue;
-    // A line of a file may be built from the variables of another one. Those have their own references.
-    if (value_from(variable.sources, variable.name) != variable.value) continue;
+    if (value_from(variable.sources, variable.name) != variable.value)
+      continue;  // Its reference would give another text.
     Array sources;
     for (const std::string& source : variable.sources) sources.push_back({{}, Text{source, {}}});
     const int number = ++uses[variable.name];

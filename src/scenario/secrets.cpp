@@ -24,7 +24,7 @@ namespace {
 bool suggests_a_secret(std::string_view name) {
   static const Pattern ends(
       R"((?i)(?:authorization|auth|token|secrets?|pass|passw(?:or)?d|passphrase|_pwd|cookie|credentials?|encrypt|)"
-      R"((?:[-_.]|api|access|secret|private|shared)key|(?-i:[a-z]Key))(?:[-_.]?(?:id|value|base|\d+))?$)");
+      R"((?:[-_.]|api|auth|access|secret|private|shared)key|(?-i:[a-z]Key))(?:[-_.]?(?:id|value|base|\d+))?$)");
   return ends.is_in(name);
 }
 
@@ -45,6 +45,11 @@ class SecretFinder {
 
   /// A value such as "Bearer 123" may also show without its first word.
   void add_named(std::string_view name, std::string_view value, std::size_t least = kLeastSecret) {
+    static const Pattern hints("(?i)passw(?:or)?d|secret|token|api_?key|webhook");
+    static const Pattern of_setting(
+        "(?i)(?:file|path|dir|name|type|mode|method|header|ttl|timeout|enabled|store|provider)$");
+    if (hints.is_in(name) && !of_setting.is_in(name) && !suggests_a_secret(name))
+      add(value, 2 * kLeastSecret);
     if (!suggests_a_secret(name)) return add_text(value);
     static const Pattern after_scheme(R"((?i)^(?:bearer|basic|token|apikey) +(\S+)$)");
     const std::string_view own = after_scheme.first_in(value);
@@ -64,7 +69,7 @@ class SecretFinder {
     static const Pattern value(
         R"re(^["']?(?:[ \t]*[=:][ \t]*|[ \t]+)["']?(?i:(?:bearer|basic) +)?(?:"([^"\n]+)"|'([^'\n]+)'|([^\s"',;]+)))re");
     static const Pattern is_assigned(R"(^["']?[ \t]*[=:])");
-    static const Pattern in_url(R"(://[^\s/:@]*:([^\s/@]+)@)");
+    static const Pattern in_url(R"(://[^\s/:@]*:([^\s/@]+)@|://([^\s/:@]{12,})@)");
     static const Pattern after_user(R"((?:^|\s)(?:-u|--[\w-]*user)[= ]["']?([^\s:"'/]+):([^\s"']+))");
     for (const std::string_view word : name.all_in(text)) {
       if (!suggests_a_secret(word)) continue;

@@ -30,9 +30,10 @@ std::string with_plain_secrets(Table tree) {
 TEST(SecretReferences, AreSavedInThePlaceOfSecrets_AndReadBackWhereTheSourceExists) {
   const std::filesystem::path folder = ::testing::TempDir() + fmt::format("hearsay-secrets-{}", getpid());
   std::filesystem::create_directory(folder);
-  std::ofstream(folder / ".env")
-      << "MY_TOKEN=\"it's{4711}\"\nMY_WORD=word-4712\nMY_FLAGS=--password flag-4713\nMY_LEVEL=debug\n";
-  std::ofstream(folder / "own.env") << "MY_URL=db://me:url-4714@host\n";
+  std::ofstream(folder / ".env") << "MY_TOKEN=\"it's{4711}\"\nMY_WORD=word-4712\nMY_FLAGS=--password "
+                                    "flag-4713\nMY_LEVEL=debug\nMY_SALT=x\n";
+  std::ofstream(folder / "own.env")
+      << "MY_URL=db://me:url-4714@host\nMY_PASSWORD_PROD=built-4715-${MY_SALT}\n";
   std::ofstream(folder / "compose.yaml") << R"(
 services:
   app:
@@ -44,7 +45,7 @@ services:
 )";
   const Table loaded = load(folder / "compose.yaml").tree;
   const std::string saved = to_toml(loaded);
-  for (const char* const part : {"{4711", "'4711", "word-4712", "flag-4713", "url-4714"}) {
+  for (const char* const part : {"{4711", "'4711", "word-4712", "flag-4713", "url-4714", "built-4715"}) {
     EXPECT_THAT(with_plain_secrets(loaded), ::testing::HasSubstr(part));
     EXPECT_THAT(saved + ::testing::PrintToString(keys_of(loaded)),
                 ::testing::Not(::testing::HasSubstr(part)));

@@ -110,5 +110,19 @@ TEST(AllResults, WhatAnOldBaselineLacksIsNamed_AndIsNoAlarm) {
   EXPECT_THAT(lacking_results(old, now), ::testing::Contains("islands"));
 }
 
+TEST(AllResults, AFixIsNotWorse_ButExcusesNoStorm) {
+  const auto with = [](std::int64_t crashes, Duration merge, std::int64_t bytes) {
+    return [=](std::uint32_t, measure::Programs& found) {
+      found.measure("crashes").add(crashes);
+      found.measure("merge").add(merge);
+      found.measure("bytes_since_fault").add(bytes);
+    };
+  };
+  EXPECT_EQ(not_passing(with(1, kSecond, 100), with(0, 2 * kSecond, 900)), Subjects());
+  EXPECT_EQ(not_passing(with(0, kNever, 100), with(0, kSecond, 900)), Subjects());
+  EXPECT_EQ(not_passing(with(0, kNever, 100), with(0, kSecond, 50'000)),
+            (Subjects{{"bytes_since_fault", Verdict::fail}}));
+}
+
 }  // namespace
 }  // namespace hearsay::verdict

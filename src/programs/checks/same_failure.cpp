@@ -14,7 +14,7 @@ bool is_same_event(const measure::Finding& one, const measure::Finding& other) {
 
 bool has_signature(const measure::Finding& finding, std::string_view signature) {
   const std::string own = signature_of(finding);
-  return own == signature ||
+  return scenario::is_masked_form(signature, own) ||
          (finding.lacks_frame() && signature.starts_with(own + std::string(kBeforeFrame)));
 }
 

@@ -11,6 +11,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "scenario/pattern.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -147,6 +148,23 @@ std::string_view phrase_of(std::string_view line) {
     if (trimmed(words).size() > longest.size()) longest = trimmed(words);
   }
   return longest.size() < kLeast ? "" : longest.substr(0, kMost);
+}
+
+void hide_secrets_in_signatures(const scenario::Scenario& scenario, std::vector<measure::Finding>& findings) {
+  constexpr int kLeastLetters = 9;  // A shorter secret may be an ordinary word of a message.
+  if (std::ranges::all_of(findings, [](const measure::Finding& each) { return each.mark.empty(); })) return;
+  std::vector<std::string> spellings;
+  for (const std::string& secret : scenario::secrets_of(scenario))
+    for (const std::string& each : {secret, masked(secret)})
+      if (std::ranges::count_if(each, [](unsigned char letter) { return std::isalnum(letter) != 0; }) >=
+          kLeastLetters)
+        spellings.push_back(each);
+  for (measure::Finding& finding : findings)
+    if (std::string mark = scenario::without_secrets(finding.mark, spellings);
+        mark != finding.mark && !scenario.search.known.contains(signature_of(finding))) {
+      finding.old_signatures.insert(signature_of(finding));
+      finding.mark = std::move(mark);
+    }
 }
 
 }  // namespace hearsay::checks

@@ -6,9 +6,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "measure/memory.hpp"
 #include "measure/outcome.hpp"
+#include "scenario/scenario.hpp"
 
 namespace hearsay::checks {
 
@@ -42,5 +44,9 @@ std::string unmasked(std::string_view text);
 /// The longest run of plain words in a line, which tells it from other kinds of line. Empty if it has fewer
 /// than four letters.
 std::string_view phrase_of(std::string_view line);
+
+/// Puts "***" in the place of each secret that is left in a signature, unless [[known]] has that signature as
+/// it is. So a signature can be published, and stays the same when the secret changes.
+void hide_secrets_in_signatures(const scenario::Scenario& scenario, std::vector<measure::Finding>& findings);
 
 }  // namespace hearsay::checks

@@ -48,7 +48,9 @@ Json object(const Comparison& comparison, const Row& row) {
 }  // namespace
 
 std::string to_json(const Comparison& comparison) {
-  return json_text(array_of(comparison.rows, [&](const Row& row) { return object(comparison, row); }));
+  return json_text(
+      with_errors(array_of(comparison.rows, [&](const Row& row) { return object(comparison, row); }),
+                  comparison.missing));
 }
 
 }  // namespace hearsay::report

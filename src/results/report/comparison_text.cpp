@@ -101,6 +101,7 @@ std::string to_markdown(const Comparison& comparison) {
   std::string text = table.markdown() + '\n' + legend() + loss.markdown();
   for (const std::string& note : {note_on_lag(comparison), comparison.advice})
     if (!note.empty()) text += '\n' + markdown_text(note) + '\n';
+  text += to_markdown(Results{{}, comparison.missing});
   return text;
 }
 

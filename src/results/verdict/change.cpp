@@ -202,7 +202,8 @@ std::vector<Change> no_longer_judged(const Figures& before, const measure::Outco
   std::vector<Change> all;
   for (const auto& [name, row] : before.named)
     if (const checks::Figure* figure = checks::figure_named(name);
-        figure != nullptr && std::ranges::count(row, kNotJudged) == 0 && is_never_judged(*figure, now))
+        figure != nullptr && std::ranges::count(row, kNotJudged) == 0 &&
+        (figure->counts_findings() || !has_crash(before, 0)) && is_never_judged(*figure, now))
       all.push_back({.subject = name, .of = Change::Of::unjudged, .worse = true, .seeds = {now.seed}});
   return all;
 }

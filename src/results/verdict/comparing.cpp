@@ -18,6 +18,7 @@ namespace {
 using Row = Figures::Row;
 using Unit = checks::Figure::Unit;
 
+constexpr double kMostExcused = 30;
 constexpr double kMessagesThatMatter = 1.01;
 constexpr double kUnsure = 100;  // `unsure` may be this many times as likely as a false alarm
 
@@ -159,7 +160,12 @@ class Comparing {
     const Row& now = pairs.now;
     change.before = typical(unit, before);
     change.now = typical(unit, now);
-    const std::optional<double> growth = change.is_traffic ? excused_growth(before_, now_) : std::nullopt;
+    std::optional<double> growth = change.is_traffic ? excused_growth(before_, now_) : std::nullopt;
+    // A cluster that never merged may have sent nothing at rest, so its fix excuses any traffic there, but
+    // not in the whole run.
+    if (const checks::Figure* const figure = checks::figure_named(change.subject);
+        growth && figure != nullptr && figure->grows_with_run)
+      growth = std::min(*growth, kMostExcused);
     const auto excused = [&](double was) {
       return growth ? *growth * at_least_small(unit, was) / matters : was;
     };

@@ -1,5 +1,7 @@
 #include "results/verdict/regression_test.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <vector>
 
@@ -30,6 +32,8 @@ bool accept_known_failures(const scenario::Scenario& scenario, const measure::Ou
       judged.why.insert(0, "accepted by [[known]]: ");
     } else if (judged.verdict == Verdict::inconclusive && fallen > 0) {
       judged.severity = scenario::Severity::warn;
+    } else if (expectation.condition.metric == Metric::signature && fallen > 0) {
+      judged.why += fmt::format("; a known failure has ended {} of the runs, and may hide it there", fallen);
     }
   }
   if (std::cmp_less(fallen, outcome.runs)) return true;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
 
@@ -49,6 +50,12 @@ void add_results(const measure::Outcome& outcome, Figures& figures) {
       slowest = std::max(slowest, static_cast<std::uint64_t>(version.latency()));
 }
 
+bool has_crash(const Figures& figures, std::size_t run) {
+  const auto crashes = figures.named.find(std::string(checks::kCrashes));
+  return crashes != figures.named.end() && crashes->second.at(run) > 0 &&
+         crashes->second.at(run) != kNotJudged;
+}
+
 bool Pairs::has_any_above_zero() const {
   return !runs.empty() && (std::ranges::max(before) > 0 || std::ranges::max(now) > 0);
 }
@@ -72,6 +79,8 @@ Pairs pairs_of(const scenario::Figure& figure, const Figures& before, const Figu
   // Before schema 7, a baseline had 0 for a time that a run did not show.
   if (!before.findings && figure.unit == scenario::Figure::Unit::time)
     std::ranges::replace(earlier, 0U, kNotJudged);
+  for (std::size_t run = 0; !figure.counts_findings() && run < std::min(before.runs(), now.runs()); ++run)
+    if (has_crash(before, run) != has_crash(now, run)) earlier[run] = kNotJudged;
   Pairs pairs = pairs_of(earlier, now.named.at(name));
   if (!figure.grows_with_run || !before.named.contains(per) || !now.named.contains(per)) return pairs;
   for (std::size_t i = 0; i < pairs.runs.size(); ++i) {

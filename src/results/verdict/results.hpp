@@ -21,6 +21,9 @@ struct Pairs {
   bool has_any_above_zero() const;
 };
 
+bool has_crash(const Figures& figures, std::size_t run);
+
+/// A crash changes all times and all traffic, so those count only if both runs have one, or neither.
 /// If the figure grows with the length of a run, the longer run of a pair may have more of it, in proportion.
 Pairs pairs_of(const scenario::Figure& figure, const Figures& before, const Figures& now);
 Pairs pairs_of(const Figures::Row& before, const Figures::Row& now);

@@ -50,15 +50,17 @@ Table environment_of(const Yaml& service, const Project& project) {
     const std::optional<std::string> value = project.variable(name);
     return value || !all.contains(name) ? value : all.at(name);
   };
+  std::vector<std::string> sources = {kFromEnvironment, project.path_of(".env")};
   for (const Yaml& entry : list_of(service["env_file"])) {
     const Yaml& path = entry.is == Yaml::Is::map ? entry["path"] : entry;
     if (entry["format"]) fail(entry["format"].where, R"(Hearsay cannot read an "env_file" with "format")");
     if (std::error_code error; entry["required"] && !is_true(entry["required"]) &&
                                !std::filesystem::exists(project.path_of(text_of(path)), error))
       continue;
+    sources.insert(sources.begin(), project.path_of(path.text));
     for (const auto& [name, value] : variables_in(project.read(path), project.path_of(path.text), lookup)) {
       all[name] = value;
-      project.note_outer({name, value, {project.path_of(path.text), kFromEnvironment}});
+      project.note_outer({name, value, sources});
     }
   }
   for (const Yaml& entry : entries_of(service["environment"])) {
