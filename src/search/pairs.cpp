@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
+#include <array>
 
 namespace hearsay::search {
 namespace {
@@ -142,18 +142,22 @@ std::vector<Pair> pairs_of(const Menu& menu) {
   return all;
 }
 
-/// A node that restarts or joins begins with an empty memory, and its peers must mend theirs. So those pairs
-/// tend to come sooner, and so do pairs on one node. Short timeouts leave room for more pairs in one run.
+/// A node that restarts or joins begins with an empty memory, and its peers must mend theirs. A step that
+/// comes twice interrupts its own repair. So those pairs tend to come sooner, and so do pairs on one node.
+/// Short timeouts leave room for more pairs in one run. There the restarts come first, since they would erase
+/// what another pair has left in the memory of the focus.
 std::vector<std::size_t> pairs_of_turn(const Menu& menu, const Draw& of_search, std::uint64_t turn) {
-  const auto begins_anew = [&](const SimpleStep& step) {
-    return effect_of(step, menu) == Effect::stops || effect_of(step, menu) == Effect::joins;
+  const auto begins_anew = [&](std::size_t place) {
+    return std::ranges::any_of(
+        std::array{menu.pairs[place].first, menu.pairs[place].second}, [&](const SimpleStep& step) {
+          return effect_of(step, menu) == Effect::stops || effect_of(step, menu) == Effect::joins;
+        });
   };
   std::vector<std::pair<std::uint64_t, std::size_t>> order;
   for (const NodeId place : of_search.shuffled(static_cast<NodeId>(menu.pairs.size()))) {
     const Pair& pair = menu.pairs[place];
-    const std::uint64_t delay =
-        (pair.is_on_peer ? odds().delay_of_pair : 1) *
-        (begins_anew(pair.first) || begins_anew(pair.second) ? 1 : odds().delay_of_pair);
+    const std::uint64_t delay = (pair.is_on_peer ? odds().delay_of_pair : 1) *
+                                (begins_anew(place) || pair.first == pair.second ? 1 : odds().delay_of_pair);
     order.emplace_back((order.size() + 1) * delay, place);
   }
   std::ranges::sort(order);
@@ -162,6 +166,7 @@ std::vector<std::size_t> pairs_of_turn(const Menu& menu, const Draw& of_search, 
   std::vector<std::size_t> places;
   for (std::size_t i = 0; i < std::min(in_run, order.size()); ++i)
     places.push_back(order[(turn * in_run + i) % order.size()].second);
+  std::ranges::stable_partition(places, begins_anew);
   return places;
 }
 

@@ -169,5 +169,101 @@ TEST_F(AfterAFailure, OnlyTheSmallestRunNamesTheCauseOfAGeneratedOne) {
   EXPECT_EQ(searched.example().text, "a fault took it");
 }
 
+/// Node `about` is missed by node `by`.
+void add_split(measure::Outcome& outcome, NodeId about, NodeId by, const char* mark) {
+  add_finding(outcome, "mistaken",
+              {.text = "they stay apart",
+               .flaw = {"never-merges", ""},
+               .node = by,
+               .scope = {{measure::Symptom::belief}, {{about}, {by}}},
+               .mark = mark});
+}
+
+class OneBug : public AfterAFailure {
+ protected:
+  OneBug() {
+    plan_ = {.subject = subject_of(runner::load_text("[nodes]\ncommand = 'it'\nport = 80\nwrite = { run = "
+                                                     "'put {version}' }\nread = { log = 'got (.+)' }\n"
+                                                     "members = { log = 'up (.+)', gone = 'down (.+)' }",
+                                                     "it", {})),
+             .rounds = 0,
+             .keeps_going = true,
+             .only = {"partition", "frozen node", "flapping"}};
+  }
+
+  static std::map<std::string, std::string> leaders_in(const Searched& searched) {
+    std::map<std::string, std::string> all;
+    for (const record::Bug& bug : searched.summary.bugs)
+      if (bug.is_new()) all[bug.example.signature] = bug.example.same_as;
+    return all;
+  }
+};
+
+TEST_F(OneBug, HasBothSidesOfItsSplit) {
+  const Searched searched = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (has(scenario, "partition")) add_split(outcome, 0, 1, "left"), add_split(outcome, 1, 0, "right");
+    return outcome;
+  });
+  EXPECT_EQ(leaders_in(searched),
+            (std::map<std::string, std::string>{{"never-merges: left", ""},
+                                                {"never-merges: right", "never-merges: left"}}));
+  EXPECT_TRUE(searched.summary.first_new()->more_evidence.empty());
+}
+
+TEST_F(OneBug, HasASymptomThatShrinksToTheSameRun_ButNoneThatNeedsLess) {
+  for (const Duration to_lose : {20 * kSecond, kSecond}) {
+    const Searched searched = tried([=](const Scenario& scenario) {
+      const Duration cut = has(scenario, "partition") ? scenario.faults.front().window.length : 0;
+      Outcome outcome = outcome_with(scenario, cut >= to_lose && scenario.publish.versions > 0 ? 1 : 0);
+      if (cut >= 20 * kSecond && scenario.publish.versions > 0) add_split(outcome, 0, 1, "left");
+      return outcome;
+    });
+    EXPECT_EQ(leaders_in(searched).size(), 2U);
+    EXPECT_EQ(std::ranges::count_if(searched.summary.bugs, &record::Bug::is_distinct),
+              to_lose == kSecond ? 2 : 1);
+  }
+}
+
+TEST_F(OneBug, IsNotAssumedIfOtherStepsGiveTheSameSymptom) {
+  const Searched searched = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (has(scenario, "partition") || has(scenario, "pause")) add_split(outcome, 0, 1, "left");
+    return outcome;
+  });
+  EXPECT_EQ(leaders_in(searched).size(), 1U);
+  ASSERT_EQ(searched.summary.first_new()->more_evidence.size(), 1U);
+  EXPECT_EQ(searched.summary.first_new()->more_evidence.front().test, "frozen node");
+}
+
+TEST_F(OneBug, HasOneBudget_EvenIfTheMinimizerMustBeginAgain) {
+  constexpr std::uint64_t kOfCandidate = 30'000;
+  plan_.only = {"partition"};
+  const Searched searched = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (is_candidate(scenario)) outcome.programs->work = kOfCandidate;
+    // Time mends each smaller run.
+    if (has(scenario, "partition") && (is_candidate(scenario) || scenario.publish.versions == 20))
+      add_split(outcome, 0, 1, "left");
+    return outcome;
+  });
+  EXPECT_LE(searched.effort.by_purpose().at("candidate").work, kToExamine / 4 + kOfCandidate);
+  EXPECT_FALSE(searched.example().story.empty());
+}
+
+TEST_F(OneBug, AWarningKnowsHowUrgentItIs) {
+  const Searched searched = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    outcome.programs->add("", {.text = "late", .flaw = {"late"}, .request = "sync"});
+    outcome.programs->add("", {.text = "odd", .flaw = {"odd"}});
+    outcome.programs->add("", {.text = "moved", .flaw = {"moved"}, .excused = measure::Finding::Excused()});
+    return outcome;
+  });
+  using Urgency = record::Example::Urgency;
+  EXPECT_EQ(searched.summary.warning("late")->example.urgency, Urgency::broken);
+  EXPECT_EQ(searched.summary.warning("odd")->example.urgency, Urgency::usual);
+  EXPECT_EQ(searched.summary.warning("moved")->example.urgency, Urgency::expected);
+}
+
 }  // namespace
 }  // namespace hearsay::questions

@@ -16,22 +16,25 @@ Operator::Operator(const scenario::Scenario& scenario, Cluster& cluster, Request
                    history::History& history, ActionBounds& bounds)
     : scenario_(scenario), cluster_(cluster), requests_(requests), history_(history), bounds_(bounds) {}
 
+/// A failure during a fault says nothing about the command, so it is only logged.
 void Operator::tell(std::string_view key, const scenario::Ask& ask, NodeId node,
                     const Cluster::Details& details, Duration timeout, Requests::Done done) {
   requests_.operate(
       key, ask, node, details, timeout,
-      [this, key, node, done = std::move(done)](const std::string& failure) {
+      [this, key, node, done = std::move(done),
+       had_fault = history_.disturbances().has_open_window()](const std::string& failure) {
         if (failure.empty()) {
           failures_[key].reset();
         } else {
           cluster_.log(node).remark(cluster_.now(), fmt::format("({} failed: {})", shown(key), failure));
-          failures_.try_emplace(
-              key, measure::Finding{
-                       .text = fmt::format("{} in [nodes] failed on node {} at {}, and never succeeded: {}",
-                                           shown(key), node, shown_time(cluster_.run_time()), failure),
-                       .flaw = checks::kCommandFails,
-                       .node = node,
-                       .at = cluster_.run_time()});
+          if (!had_fault && !history_.disturbances().has_open_window())
+            failures_.try_emplace(
+                key, measure::Finding{
+                         .text = fmt::format("{} in [nodes] failed on node {} at {}, and never succeeded: {}",
+                                             shown(key), node, shown_time(cluster_.run_time()), failure),
+                         .flaw = checks::kCommandFails,
+                         .node = node,
+                         .at = cluster_.run_time()});
         }
         done(failure);
       });

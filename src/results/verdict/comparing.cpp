@@ -154,20 +154,23 @@ class Comparing {
       weigh_sizes(Unit::time, pairs, kSeveralTimes);
   }
 
+  /// Returns 0 without a gain. A cluster that never merged may have sent nothing at rest. So its fix excuses
+  /// any traffic there, but not in the whole run.
+  double growth_excused_in(const std::string& traffic) const {
+    const double growth = excused_growth(before_, now_).value_or(0);
+    const checks::Figure* const figure = checks::figure_named(traffic);
+    return figure != nullptr && figure->grows_with_run ? std::min(growth, kMostExcused) : growth;
+  }
+
   /// Counts the runs in which an amount has grown by more than `matters`, or by more than a gain excuses.
   void amount(Change change, Unit unit, const Pairs& pairs, double matters, bool is_judged) {
     const Row& before = pairs.before;
     const Row& now = pairs.now;
     change.before = typical(unit, before);
     change.now = typical(unit, now);
-    std::optional<double> growth = change.is_traffic ? excused_growth(before_, now_) : std::nullopt;
-    // A cluster that never merged may have sent nothing at rest, so its fix excuses any traffic there, but
-    // not in the whole run.
-    if (const checks::Figure* const figure = checks::figure_named(change.subject);
-        growth && figure != nullptr && figure->grows_with_run)
-      growth = std::min(*growth, kMostExcused);
+    const double growth = change.is_traffic ? growth_excused_in(change.subject) : 0;
     const auto excused = [&](double was) {
-      return growth ? *growth * at_least_small(unit, was) / matters : was;
+      return growth > 0 ? growth * at_least_small(unit, was) / matters : was;
     };
     std::vector<double> signs(runs_);
     std::vector<double> losses(runs_);
@@ -184,7 +187,7 @@ class Comparing {
     };
     if (!is_judged || (change.now <= matters * excused(change.before) && nevers(now) <= nevers(before)))
       acquit();
-    if (is_judged) weigh_sizes(unit, pairs, growth.value_or(kSeveralTimes));
+    if (is_judged) weigh_sizes(unit, pairs, std::max<double>(growth, kSeveralTimes));
   }
 
   /// If the last amount is outsized, this tests the pairs of runs that differ as much, by their sizes.

@@ -1,0 +1,96 @@
+// A finding says what happened, can be opened again, and is not Hearsay's own doing.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <set>
+#include <string>
+
+#include "scenario/pattern.hpp"
+#include "tests/cli/servers.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class Findings : public WithServers {
+ protected:
+  /// Each node logs a free port. It asks its peer each second, and waits for the answer without a timeout.
+  std::string asking_nodes() const {
+    folder_.write("asks.py", R"(
+import _thread, socket, sys, time
+print(socket.create_server(("", 0)).getsockname()[1])
+server = socket.create_server(("", 8000))
+def serve():
+    while True:
+        with server.accept()[0] as client:
+            client.send(client.recv(9))
+_thread.start_new_thread(serve, ())
+while True:
+    time.sleep(1)
+    print("down", sys.argv[1])
+    try:
+        with socket.create_connection((sys.argv[1], 8000)) as peer:
+            peer.send(b"ping")
+            peer.recv(9)
+            print("up", sys.argv[1])
+    except OSError:
+        pass
+)");
+    return "cluster.nodes = 2\nclients.quiet = '40s'\n[nodes]\nport = 8000\nlogs = 'logs'\n"
+           "command = 'python3 -S asks.py {peers}'\nmembers = { log = 'up (\\S+)', gone = 'down (\\S+)' }\n";
+  }
+};
+
+TEST_F(Findings, ANodeThatWaitsForEverIsNamed_AndMachinesChooseDifferentFreePorts) {
+  const nlohmann::json result =
+      result_of(asking_nodes() + fault("freeze", "pause", "nodes = 1\nat = '1500ms'\nfor = '5s'") +
+                    fault("off", "power-off", "nodes = 1\nat = '5s'\nrestart_after = '5s'"),
+                {"--repeat", "1"});
+  EXPECT_EQ(result["verdict"], "fail");
+  EXPECT_THAT(result.dump(), ::testing::ContainsRegex("Node 0 still waits .* port 8000 of node 1, since 2"));
+
+  std::set<std::string> ports;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder_.path("logs")))
+    if (entry.path().filename().string().starts_with("node"))
+      ports.emplace(scenario::Pattern(R"(\b([3-6]\d{4})\n)").groups_in(text_of(entry.path())).at(0).at(0));
+  EXPECT_EQ(ports.size(), 2U);
+}
+
+TEST_F(Findings, ACommandThatFailsOnlyDuringAFaultIsNoWarning) {
+  const std::string acting = server("", kMembers + std::string("actions.odd = { run = 'false' }\n")) +
+                             fault("act", "action", "do = 'odd'\nnodes = 0\nat = '2s'");
+  const std::string cut = fault("cut", "partition", "between = [0, '*']\nat = '1s'\nfor = '2s'");
+  EXPECT_THAT(result_of(acting, {"--repeat", "1"}).dump(), HasSubstr("never succeeded"));
+  EXPECT_THAT(result_of(acting + cut, {"--repeat", "1"}).dump(), Not(HasSubstr("never succeeded")));
+}
+
+TEST_F(Findings, AWarningIsSavedForOneRun_AndGitIgnoresIt) {
+  const std::string described = server("", kMembers + std::string("leave = { run = 'false' }\n"));
+  ASSERT_EQ(command("try", described, {"--only", "leave"}).exit_code, 0);
+  EXPECT_THAT(text_of(folder_.path("hearsay-warnings/.gitignore")), HasSubstr("*\n"));
+  EXPECT_THAT(
+      hearsay({"run", "hearsay-warnings/command-fails.toml", "--json", "-"}, {.folder = folder_.path("")})
+          .out,
+      HasSubstr("never succeeded"));
+}
+
+TEST_F(Findings, ASignatureHasNoSecret_AndStillMatchesItsKnownEntry) {
+  const std::string leaking =
+      "cluster.nodes = 2\n[nodes]\nport = 8000\nenv.API_TOKEN = 'swordfishes'\nforbid = 'refused'\n"
+      "command = 'echo refused $API_TOKEN; exec python3 -S " HEARSAY_SOURCE_DIR
+      "/tests/programs/server.py {address} {peers}'\n" +
+      std::string(kMembers);
+  const nlohmann::json signature = result_of(leaking, {"--only", "calm"}, "try")["failure"]["signature"];
+  EXPECT_THAT(signature.dump(), ::testing::AllOf(HasSubstr("refused"), Not(HasSubstr("swordfishes"))));
+  EXPECT_EQ(command("try", leaking + "[[known]]\nwhy = 'later'\nsignature = " + signature.dump(),
+                    {"--only", "calm"})
+                .exit_code,
+            0);
+}
+
+}  // namespace
+}  // namespace hearsay::cli
