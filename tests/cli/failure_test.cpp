@@ -86,7 +86,8 @@ TEST_F(AFailure, OfTryLeavesOneFolderAndShowsTheStackTrace) {
                                ContainsRegex("\\| +File .*node\", line 12"), HasSubstr("| KeyError: 1\n")));
   EXPECT_THAT(files_in("hearsay-failure"),
               ::testing::ElementsAre("environment.digest", "history.jsonl", "messages.jsonl", "n0.log",
-                                     "n1.log", "page.html", "report.md", "result.json", "scenario.toml"));
+                                     "n1.log", "page.html", "report.md", "result.json", "scenario.signature",
+                                     "scenario.toml", "scenario.toml.orig"));
   EXPECT_EQ(here({"run", "hearsay-failure/scenario.toml"}).exit_code, 1);
 
   const nlohmann::json json = nlohmann::json::parse(tried.out);
@@ -121,7 +122,7 @@ TEST_F(AFailure, ReplacesTheLastOneButNothingOfTheUser) {
   EXPECT_THAT(files_in("hearsay-failure"),
               ::testing::ElementsAre("environment.digest", "history.jsonl", "messages.jsonl", "n0.log",
                                      "n1.log", "notes", "page.html", "report.md", "result.json",
-                                     "scenario.toml", "scenario.toml.1"));
+                                     "scenario.signature", "scenario.toml", "scenario.toml.1"));
   EXPECT_EQ(file("hearsay-failure/scenario.toml.1"), "# mine, too");
 
   const Ended refused = test({"--keep", "."});

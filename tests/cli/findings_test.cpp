@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <filesystem>
 #include <set>
 #include <string>
 
@@ -54,9 +53,8 @@ TEST_F(Findings, ANodeThatWaitsForEverIsNamed_AndMachinesChooseDifferentFreePort
   EXPECT_THAT(result.dump(), ::testing::ContainsRegex("Node 0 still waits .* port 8000 of node 1, since 2"));
 
   std::set<std::string> ports;
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder_.path("logs")))
-    if (entry.path().filename().string().starts_with("node"))
-      ports.emplace(scenario::Pattern(R"(\b([3-6]\d{4})\n)").groups_in(text_of(entry.path())).at(0).at(0));
+  for (const char* const log : {"logs/n0.log", "logs/n1.log"})
+    ports.emplace(scenario::Pattern(R"(\b([3-6]\d{4})\n)").all_in(text_of(folder_.path(log))).at(0));
   EXPECT_EQ(ports.size(), 2U);
 }
 

@@ -215,12 +215,15 @@ TEST_F(Output, BadUsageWritesNoFile) {
   EXPECT_FALSE(std::filesystem::exists(json));
 }
 
-TEST_F(Output, AResultOfAPortTakenIsAnEmptyList) {
+TEST_F(Output, AResultOfAPortTakenIsAnError) {
   const std::uint16_t port = testing::free_ports(1);
   const testing::Descriptor taken = testing::occupy(port);
   const Ended ended = run({"--json", "-", "--set", "cluster.start_port=" + std::to_string(port)});
   EXPECT_EQ(ended.exit_code, 69);
-  EXPECT_EQ(Json::parse(ended.out), Json::array());
+  const Json results = Json::parse(ended.out);
+  ASSERT_EQ(results.size(), 1U);
+  EXPECT_EQ(results[0]["schema"], "hearsay/error/1");
+  EXPECT_THAT(results[0]["error"].dump(), HasSubstr(std::to_string(port)));
 }
 
 }  // namespace

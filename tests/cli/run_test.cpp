@@ -123,8 +123,9 @@ TEST_F(RunCommand, WhatCannotRunLosesNoOtherResult) {
   const Ended ended = hearsay({"run", fine, not_here, "--json", "-"});
   EXPECT_EQ(ended.exit_code, 69);
   const Json results = Json::parse(ended.out);
-  ASSERT_EQ(results.size(), 1U);
+  ASSERT_EQ(results.size(), 2U);
   EXPECT_EQ(results[0]["scenario"], "fine");
+  EXPECT_EQ(results[1]["verdict"], "error");
 }
 
 TEST_F(RunCommand, TheWorstOfSeveralScenariosDecides) {

@@ -239,15 +239,17 @@ TEST_F(OneBug, IsNotAssumedIfOtherStepsGiveTheSameSymptom) {
 TEST_F(OneBug, HasOneBudget_EvenIfTheMinimizerMustBeginAgain) {
   constexpr std::uint64_t kOfCandidate = 30'000;
   plan_.only = {"partition"};
-  const Searched searched = tried([](const Scenario& scenario) {
+  std::uint64_t work = 0;
+  const Searched searched = tried([&](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    if (is_candidate(scenario)) outcome.programs->work = kOfCandidate;
+    if (is_candidate(scenario)) work += outcome.programs->work = kOfCandidate;
     // Time mends each smaller run.
     if (has(scenario, "partition") && (is_candidate(scenario) || scenario.publish.versions == 20))
       add_split(outcome, 0, 1, "left");
     return outcome;
   });
-  EXPECT_LE(searched.effort.by_purpose().at("candidate").work, kToExamine / 4 + kOfCandidate);
+  EXPECT_GT(work, 0U);
+  EXPECT_LE(work, kToExamine / 4 + kOfCandidate);
   EXPECT_FALSE(searched.example().story.empty());
 }
 

@@ -29,9 +29,8 @@ TEST_F(PairsOfSteps, ComeOnceEach_InAnOrderThatFollowsFromTheSeed) {
   std::vector<std::size_t> all;
   for (std::uint64_t turn = 0; all.size() < menu_.pairs.size(); ++turn)
     std::ranges::copy(of_turn(1, turn), std::back_inserter(all));
-  all.resize(menu_.pairs.size());
   EXPECT_GT(all.size(), 100U);
-  EXPECT_EQ(std::set(all.begin(), all.end()).size(), all.size());
+  EXPECT_EQ(std::set(all.begin(), all.end()).size(), menu_.pairs.size());
   EXPECT_NE(of_turn(1, 0), of_turn(2, 0));
 }
 

@@ -209,11 +209,11 @@ bool errs_no_more_with(const Tail& tail, std::uint32_t checks) {
   std::uint64_t alarms = 0;
   std::uint64_t doubts = 0;
   for (std::uint32_t check = 0; check < checks; ++check) {
-    alarms += verdict::compare_figures(figures(check, 0), figures(check, 1), kError, true, true).front().worse
+    alarms += verdict::compare_figures(figures(check, 0), figures(check, 1), kError, true, {}).front().worse
                   ? 1
                   : 0;
     doubts +=
-        verdict::compare_figures(figures(check, 0), figures(check, 1), verdict::kFalseAlarm / 10, true, true)
+        verdict::compare_figures(figures(check, 0), figures(check, 1), verdict::kFalseAlarm / 10, true, {})
                 .front()
                 .unsure
             ? 1
