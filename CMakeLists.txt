@@ -34,7 +34,8 @@ room(programs  IN worlds   FOLDER src/programs WITHOUT host history workload che
 room(drafting  IN asking   FOLDER src/programs/drafting USES programs)
 room(runner    IN judging  FOLDER src/runner            USES sim live programs verdict report OWNS Threads::Threads)
 room(questions IN asking   FOLDER src/questions         USES runner baseline page search)
-room(cli       IN commands FOLDER src/cli               USES questions drafting theory store CLI11::CLI11)
+room(describing IN commands FOLDER src/describing       USES runner drafting)
+room(cli       IN commands FOLDER src/cli               USES questions describing theory store CLI11::CLI11)
 
 # The page consists of plain JavaScript modules, which are compiled into the program.
 set(page ${PROJECT_BINARY_DIR}/generated/page.cpp)
@@ -46,6 +47,7 @@ get_target_property(page_library hearsay_page NAME)
 target_sources(${page_library} PRIVATE ${page})
 set_source_files_properties(${page} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # lint does not make it
 
+add_subdirectory(src/describing)
 add_subdirectory(src/cli)
 add_subdirectory(tools/bench)
 add_subdirectory(tools/study)

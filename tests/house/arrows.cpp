@@ -163,7 +163,8 @@ const Arrows& designed_arrows() {
       {"runner", {"sim", "live", "programs", "verdict", "report"}},
       {"search", {"base", "scenario", "measure", "faults"}},
       {"questions", {"runner", "baseline", "page", "search"}},
-      {"cli", {"questions", "drafting", "theory", "store"}},
+      {"describing", {"runner", "drafting"}},
+      {"cli", {"questions", "describing", "theory", "store"}},
       {"bench", {"cli"}},
       {"study", {"cli"}},
       {"packaging", {}},
@@ -181,8 +182,9 @@ std::string room_of(const std::string& path) {
 
 std::size_t floor_of(const std::string& path) {
   static const std::vector<std::string> floors = {
-      "src/base/",    "src/scenario/", "src/measure/", "faults/",     "src/engine/",    "src/programs/",
-      "src/results/", "src/models/",   "src/runner/",  "src/search/", "src/questions/", "src/cli/"};
+      "src/base/",      "src/scenario/",   "src/measure/", "faults/",     "src/engine/",
+      "src/programs/",  "src/results/",    "src/models/",  "src/runner/", "src/search/",
+      "src/questions/", "src/describing/", "src/cli/"};
   return static_cast<std::size_t>(
       std::ranges::find_if(floors, [&](const std::string& each) { return path.starts_with(each); }) -
       floors.begin());

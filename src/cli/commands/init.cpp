@@ -14,15 +14,17 @@
 #include "base/unicode.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/input/load.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/print.hpp"
-#include "cli/try/compose_draft.hpp"
 #include "cli/try/described.hpp"
-#include "cli/try/draft.hpp"
 #include "cli/try/subject.hpp"
+#include "describing/compose_draft.hpp"
+#include "describing/draft.hpp"
 #include "engine/protocol/protocols.hpp"
 #include "questions/try/suite.hpp"
 #include "runner/interrupt.hpp"
+#include "runner/local.hpp"
 #include "scenario/load.hpp"
 
 namespace hearsay::cli {
@@ -122,6 +124,20 @@ struct InitOptions {
   std::uint64_t seed = 1;
 };
 
+using describing::Drafted;
+
+describing::DraftNames names_in_draft(const std::string& file) {
+  return {std::string(program_name()), printable(shell_file(file))};
+}
+
+Drafted text_for_compose(const std::string& compose, const std::string& file) {
+  const scenario::Scenario scenario = load(std::vector{compose}, std::vector<std::string>()).front();
+  runner::LocalRunner runner(1);
+  return describing::draft_for_compose(
+      runner, scenario, std::filesystem::proximate(compose, std::filesystem::absolute(file).parent_path()),
+      names_in_draft(file));
+}
+
 /// The scenario in which `hearsay try` tries a program. For an unknown server, a description to start from.
 Drafted text_for_program(const InitOptions& options) {
   const std::string command = checked_command(options.node);
@@ -136,7 +152,8 @@ Drafted text_for_program(const InitOptions& options) {
     return {questions::toml_of(written, probed->subject), ""};
   } catch (const UnknownServer& server) {
     if (!options.row.empty() || !options.subject.from.empty()) throw;
-    Drafted drafted = draft_description(command, server.ports, file);
+    runner::LocalRunner runner(1);
+    Drafted drafted = describing::draft_description(runner, command, server.ports, names_in_draft(file));
     if (!options.subject.set.empty())
       drafted.remarks += "--set does not change a draft; write those keys into the file\n";
     return drafted;
@@ -151,7 +168,7 @@ void init(InitOptions options) {
   const std::string& name = options.name;
   const auto text = [&] {
     if (scenario::is_yaml(options.node) && options.row.empty() && std::filesystem::exists(options.node))
-      return draft_for_compose(options.node, name == "-" ? kFile : name);
+      return text_for_compose(options.node, name == "-" ? kFile : name);
     return options.node.empty() ? Drafted{text_for(name == "-" ? kFile : name, options.like), ""}
                                 : text_for_program(options);
   };

@@ -11,9 +11,6 @@
 
 namespace hearsay::cli {
 
-/// The text of a file below scenarios/servers, such as "serf.toml". Empty if there is none.
-std::string_view shipped_file(std::string_view name);
-
 /// The names of their programs.
 std::vector<std::string_view> known_servers();
 
@@ -24,10 +21,6 @@ bool is_common_name(std::string_view word);
 /// of the program, and its further words. Nothing if the command names none. With `needs_program`, throws
 /// CannotRun if the server is not installed.
 std::optional<std::string> known_description(const std::string& command, bool needs_program = true);
-
-/// Returns the description of the known server whose process has this name, as it holds in an image. Its
-/// knobs have become values. The name may be cut to 15 bytes.
-std::optional<scenario::Table> asking_of(std::string_view process);
 
 /// Whether the nodes run a known server, or clients write and read as those of a known server do.
 bool is_known_server(const scenario::Programs& programs);

@@ -1,21 +1,17 @@
-#include "cli/try/compose_draft.hpp"
+#include "describing/compose_draft.hpp"
 
 #include <fmt/format.h>
 
-#include "base/unicode.hpp"
-#include "cli/input/arguments.hpp"
-#include "cli/input/calm_run.hpp"
-#include "cli/input/load.hpp"
-#include "cli/input/services.hpp"
-#include "cli/input/shell_command.hpp"
-#include "cli/try/drafted_requests.hpp"
+#include "describing/calm_run.hpp"
+#include "describing/drafted_requests.hpp"
+#include "describing/services.hpp"
 #include "programs/drafting/observed.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/written.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::describing {
 namespace {
 
 constexpr std::string_view kOfCompose =
@@ -38,7 +34,7 @@ extends = {2}
 )";
 
 /// The search for requests starts the first three nodes alone.
-DraftedRequests requests_of_services(const scenario::Scenario& scenario) {
+DraftedRequests requests_of_services(runner::Runner& runner, const scenario::Scenario& scenario) {
   bool can_look = scenario.cluster.nodes >= drafting::kNodes;
   for (NodeId node = 0; can_look && node < drafting::kNodes; ++node)
     can_look = scenario::server_of(scenario.programs, node).is_member;
@@ -49,7 +45,7 @@ DraftedRequests requests_of_services(const scenario::Scenario& scenario) {
     scenario::merge_nodes(
         tree.table_at("nodes"),
         scenario::parse_toml(requests.headers + requests.versions + requests.members, "the draft"));
-    return trouble_of(without_faults(tree).append(faults), {"nodes.start_within=2m"});
+    return trouble_of(runner, without_faults(tree).append(faults), {"nodes.start_within=2m"});
   };
   if (seen.talks) return tried_requests(scenario.programs, seen, 0, why_not, true);
   DraftedRequests guessed = guessed_requests(seen, 0);
@@ -59,21 +55,18 @@ DraftedRequests requests_of_services(const scenario::Scenario& scenario) {
 
 }  // namespace
 
-Drafted draft_for_compose(const std::filesystem::path& compose, const std::filesystem::path& file) {
-  const scenario::Scenario scenario = load(std::vector{compose.string()}, std::vector<std::string>()).front();
+Drafted draft_for_compose(runner::Runner& runner, const scenario::Scenario& scenario,
+                          const std::filesystem::path& base, const DraftNames& names) {
   const DraftedRequests requests =
       scenario.programs.server.value().members
           ? DraftedRequests{.members =
                                 "# Hearsay knows this server, and how to ask it. Requests that you write "
                                 "here replace all of its own.\n"}
-          : requests_of_services(scenario);
-  const std::filesystem::path base =
-      std::filesystem::proximate(compose, std::filesystem::absolute(file).parent_path());
-  return {fmt::format(kOfCompose, program_name(), printable(shell_file(file)),
-                      scenario::toml_string(base.string()),
+          : requests_of_services(runner, scenario);
+  return {fmt::format(kOfCompose, names.hearsay, names.file, scenario::toml_string(base.string()),
                       requests.headers + requests.members + requests.versions,
                       scenario::toml_string(scenario.programs.groups.front().name)),
           requests.remarks};
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::describing

@@ -1,4 +1,4 @@
-#include "cli/input/recognition.hpp"
+#include "describing/recognition.hpp"
 
 #include <fmt/format.h>
 
@@ -9,13 +9,13 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "cli/input/calm_run.hpp"
-#include "cli/input/known_servers.hpp"
-#include "cli/input/services.hpp"
+#include "describing/calm_run.hpp"
+#include "describing/services.hpp"
+#include "describing/shipped.hpp"
 #include "programs/container.hpp"
 #include "scenario/groups.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::describing {
 namespace {
 
 using scenario::Member;
@@ -31,8 +31,11 @@ const std::vector<Keys>& checks_to_try() {
 
 class Recognition {
  public:
-  Recognition(Table& tree, const scenario::Scenario& read, std::string program, std::vector<NodeId> nodes)
-      : tree_(tree),
+  Recognition(runner::Runner& runner, Notices& notices, Table& tree, const scenario::Scenario& read,
+              std::string program, std::vector<NodeId> nodes)
+      : runner_(runner),
+        notices_(notices),
+        tree_(tree),
         read_(read),
         program_(std::move(program)),
         nodes_(std::move(nodes)),
@@ -57,8 +60,8 @@ class Recognition {
       return false;
     }
     if (std::ranges::count(taken, "write") > 0) add_expectations();
-    tell_once(fmt::format("The containers run {}, so Hearsay asks them as it asks that server: {}", program_,
-                          fmt::join(taken, ", ")));
+    notices_.push_back(fmt::format("The containers run {}, so Hearsay asks them as it asks that server: {}",
+                                   program_, fmt::join(taken, ", ")));
     if (std::ranges::count(taken, "invariants") > 0 && std::ranges::count(taken, "members") > 0)
       add_operations();
     return true;
@@ -81,8 +84,8 @@ class Recognition {
     return tree;
   }
 
-  static std::string why_not(const Table& tree) {
-    return trouble_of(without_faults(tree), {"run.length=10s", "nodes.start_within=2m"}).why;
+  std::string why_not(const Table& tree) {
+    return trouble_of(runner_, without_faults(tree), {"run.length=10s", "nodes.start_within=2m"}).why;
   }
 
   /// Usually all work together, so that one run is enough.
@@ -100,7 +103,7 @@ class Recognition {
       if (asks().find(keys.front()) == nullptr) continue;
       Table more = with(tree_, keys);
       if (const std::string why = why_not(more); !why.empty()) {
-        tell_once(
+        notices_.push_back(
             fmt::format("The containers run {}, but its usual {} does not work here, and is left out: {}",
                         program_, quote(keys.front()), why));
         continue;
@@ -148,10 +151,12 @@ class Recognition {
     std::erase_if(asks().table_at("actions").members, cannot_run);
     tree_ = with(tree_, {"join", "leave", "remove", "roles", "actions"});
     if (!left_out.empty())
-      tell_once(fmt::format("The image lacks {}, so these operations are left out: {}",
-                            fmt::join(programs, " and "), fmt::join(left_out, ", ")));
+      notices_.push_back(fmt::format("The image lacks {}, so these operations are left out: {}",
+                                     fmt::join(programs, " and "), fmt::join(left_out, ", ")));
   }
 
+  runner::Runner& runner_;
+  Notices& notices_;
   Table& tree_;
   const scenario::Scenario& read_;
   std::string program_;
@@ -162,7 +167,8 @@ class Recognition {
 }  // namespace
 
 /// Of several known servers, the one with most nodes counts.
-bool add_requests_of_known_server(Table& tree, const scenario::Scenario& read,
+bool add_requests_of_known_server(runner::Runner& runner, Notices& notices, Table& tree,
+                                  const scenario::Scenario& read,
                                   const std::vector<measure::Programs::Service>& services, bool is_silent) {
   std::map<std::string, std::vector<NodeId>> known;
   for (NodeId node = 0; node < services.size(); ++node)
@@ -171,7 +177,7 @@ bool add_requests_of_known_server(Table& tree, const scenario::Scenario& read,
       known[services[node].program].push_back(node);
   const auto most = std::ranges::max_element(known, {}, [](const auto& each) { return each.second.size(); });
   return most != known.end() && most->second.size() > 1 &&
-         Recognition(tree, read, most->first, most->second).add(services, is_silent);
+         Recognition(runner, notices, tree, read, most->first, most->second).add(services, is_silent);
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::describing

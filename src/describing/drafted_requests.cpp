@@ -1,4 +1,4 @@
-#include "cli/try/drafted_requests.hpp"
+#include "describing/drafted_requests.hpp"
 
 #include <fmt/format.h>
 
@@ -15,7 +15,7 @@
 #include "runner/interrupt.hpp"
 #include "scenario/written.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::describing {
 namespace {
 
 constexpr std::size_t kMostTriedRequests = 4;
@@ -190,4 +190,4 @@ DraftedRequests tried_requests(const scenario::Programs& programs, const draftin
   return requests;
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::describing

@@ -1,4 +1,4 @@
-#include "cli/try/draft.hpp"
+#include "describing/draft.hpp"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -14,16 +14,14 @@
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "cli/input/arguments.hpp"
-#include "cli/input/calm_run.hpp"
-#include "cli/input/shell_command.hpp"
-#include "cli/try/drafted_requests.hpp"
+#include "describing/calm_run.hpp"
+#include "describing/drafted_requests.hpp"
 #include "programs/host/private_paths.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::describing {
 namespace {
 
 using Ports = std::vector<std::uint16_t>;
@@ -244,9 +242,9 @@ std::uint16_t port_of(const Draft& draft) {
 
 /// The date is late in the day, so that a certificate of today is valid.
 std::string text_of(const Draft& draft, const DraftedRequests& requests, const drafting::Listening& alone,
-                    const std::string& file) {
-  return fmt::format(kDraft, fmt::arg("ports", alone.ports_in_words()), fmt::arg("hearsay", program_name()),
-                     fmt::arg("file", printable(shell_file(file))),
+                    const DraftNames& names) {
+  return fmt::format(kDraft, fmt::arg("ports", alone.ports_in_words()), fmt::arg("hearsay", names.hearsay),
+                     fmt::arg("file", names.file),
                      fmt::arg("cluster", draft.nodes_in_process > 0
                                              ? fmt::format("\ncluster.nodes = {}\n", draft.nodes_in_process)
                                              : ""),
@@ -261,12 +259,12 @@ std::string text_of(const Draft& draft, const DraftedRequests& requests, const d
 
 }  // namespace
 
-Drafted draft_description(const std::string& command, const drafting::Listening& alone,
-                          const std::string& file) {
+Drafted draft_description(runner::Runner& runner, const std::string& command,
+                          const drafting::Listening& alone, const DraftNames& names) {
   const Draft draft = best_draft(command, alone);
   // With five nodes, some learn of a death only by gossip.
   const auto why_not = [&](const DraftedRequests& each, std::string_view faults) {
-    return trouble_of(text_of(draft, each, alone, file).append(faults), {"cluster.nodes=5"});
+    return trouble_of(runner, text_of(draft, each, alone, names).append(faults), {"cluster.nodes=5"});
   };
   const DraftedRequests requests =
       draft.seen.end.empty() && draft.nodes_in_process == 0
@@ -274,9 +272,9 @@ Drafted draft_description(const std::string& command, const drafting::Listening&
           : guessed_requests(draft.seen, port_of(draft));
   const bool is_silent = draft.seen.end.empty() && draft.nodes_in_process == 0 && !draft.seen.talks;
   return {
-      text_of(draft, requests, alone, file),
+      text_of(draft, requests, alone, names),
       (is_silent ? "three nodes sent each other nothing, so the command may not name their peers\n" : "") +
           requests.remarks};
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::describing

@@ -1,16 +1,11 @@
-#include "cli/input/services.hpp"
+#include "describing/services.hpp"
 
-#include <unistd.h>
-
-#include <set>
 #include <utility>
 
-#include "cli/print.hpp"
-#include "results/report/table.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/written.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::describing {
 
 scenario::Table& table_of_node(scenario::Table& tree, const scenario::Scenario& read, NodeId node) {
   scenario::Table& nodes = tree.table_at("nodes");
@@ -29,9 +24,4 @@ std::string without_faults(const scenario::Table& tree) {
   return scenario::to_toml(calm);
 }
 
-void tell_once(const std::string& sentence) {
-  static std::set<std::string> told;
-  if (told.insert(sentence).second) tell(report::wrapped(sentence, 2, columns_of(STDERR_FILENO)) + '\n');
-}
-
-}  // namespace hearsay::cli
+}  // namespace hearsay::describing

@@ -6,12 +6,13 @@
 #include <vector>
 
 #include "measure/outcome.hpp"
+#include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::describing {
 
 /// Throws CannotRun, or runner::Interrupted.
-measure::Outcome outcome_of_one_run(const scenario::Scenario& scenario);
+measure::Outcome outcome_of_one_run(runner::Runner& runner, const scenario::Scenario& scenario);
 
 struct Trouble {
   std::string why = {};  ///< This is the first line of what went wrong. It is empty if the run passed.
@@ -19,6 +20,6 @@ struct Trouble {
 };
 
 /// Runs a description once with these settings.
-Trouble trouble_of(const std::string& description, std::vector<std::string> settings);
+Trouble trouble_of(runner::Runner& runner, const std::string& description, std::vector<std::string> settings);
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::describing

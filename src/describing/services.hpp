@@ -8,7 +8,7 @@
 #include "scenario/scenario.hpp"
 #include "scenario/tree.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::describing {
 
 /// Returns the table that describes a node: that of its group, or else [nodes].
 scenario::Table& table_of_node(scenario::Table& tree, const scenario::Scenario& read, NodeId node);
@@ -16,7 +16,7 @@ scenario::Table& table_of_node(scenario::Table& tree, const scenario::Scenario& 
 /// Returns only the cluster and its nodes, as TOML.
 std::string without_faults(const scenario::Table& tree);
 
-/// Prints a sentence to standard error, unless it was printed before.
-void tell_once(const std::string& sentence);
+/// These sentences tell the user what Hearsay has found out, or has left out.
+using Notices = std::vector<std::string>;
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::describing

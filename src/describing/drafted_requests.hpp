@@ -7,10 +7,10 @@
 #include <string>
 #include <string_view>
 
-#include "cli/input/calm_run.hpp"
+#include "describing/calm_run.hpp"
 #include "programs/drafting/first_look.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::describing {
 
 /// Each part is whole lines of TOML.
 struct DraftedRequests {
@@ -31,4 +31,4 @@ using WhyNot = std::function<Trouble(const DraftedRequests& requests, std::strin
 DraftedRequests tried_requests(const scenario::Programs& programs, const drafting::Listening& seen,
                                std::uint16_t port, const WhyNot& why_not, bool is_judged_anyway);
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::describing

@@ -1,4 +1,4 @@
-#include "cli/input/calm_run.hpp"
+#include "describing/calm_run.hpp"
 
 #include <string_view>
 
@@ -7,21 +7,20 @@
 #include "results/verdict/failure.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
-#include "runner/local.hpp"
 
-namespace hearsay::cli {
+namespace hearsay::describing {
 
-measure::Outcome outcome_of_one_run(const scenario::Scenario& scenario) {
-  runner::LocalRunner runner(1);
+measure::Outcome outcome_of_one_run(runner::Runner& runner, const scenario::Scenario& scenario) {
   measure::Outcome outcome = runner::run_once(runner, scenario);
   if (outcome.interrupted) throw runner::Interrupted();
   return outcome;
 }
 
-Trouble trouble_of(const std::string& description, std::vector<std::string> settings) try {
+Trouble trouble_of(runner::Runner& runner, const std::string& description,
+                   std::vector<std::string> settings) try {
   settings.insert(settings.begin(), {"publish.deadline=10s", "clients.quiet=2m"});
   const scenario::Scenario scenario = runner::load_text(description, "the draft", settings);
-  const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, outcome_of_one_run(scenario));
+  const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, outcome_of_one_run(runner, scenario));
   return bugs.empty() ? Trouble() : Trouble{printable(bugs.front().text()), true};
 } catch (const CannotRun& error) {
   std::string_view why = error.what();
@@ -30,4 +29,4 @@ Trouble trouble_of(const std::string& description, std::vector<std::string> sett
   return {printable(why.ends_with(':') ? why.substr(0, why.rfind(';')) : why)};
 }
 
-}  // namespace hearsay::cli
+}  // namespace hearsay::describing
