@@ -329,10 +329,11 @@ void World::finish(const std::string& why_broken_off, const checks::RunWithout& 
   checks_.finish(why_broken_off);
   checks::apply_excuses(scenario_, observer_, history_.excuses().all(), run_without, found_);
   if (!checks::mistakes_in(found_).empty()) {
-    if (scenario_.programs.server) name_stuck_reads(cluster_, found_.findings);
+    const StuckReads stuck = scenario_.programs.server ? stuck_reads_in(cluster_) : StuckReads();
     if (why_broken_off.empty() || has_waited_) note_silent_nodes();
     for (NodeId node = 0; node < cluster_.nodes(); ++node) take_stacks(node);
     checks::name_deadlocks(scenario_, silent_, found_);
+    name_stuck_reads(stuck, found_.findings);
   }
   checks_.count();
   transport_->conclude(found_);

@@ -60,6 +60,10 @@ class BugReport {
                                   : failure_.expectation.that.empty() ? "no warning"
                                                                       : "that " + failure_.expectation.that)),
         markdown_text(capitalized(failure_.text())));
+    for (const verdict::Failure& other : verdict::bugs_of(scenario_, result_.outcome))
+      if (other.signature() != failure_.signature())
+        text += fmt::format("\nThe same run also shows {}: {}.\n", markdown_text(other.signature()),
+                            markdown_text(other.text()));
     if (const std::vector<Frame> stack = finding_.ending ? finding_.ending->stack : std::vector<Frame>();
         !stack.empty()) {
       std::string frames;

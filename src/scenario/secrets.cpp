@@ -40,7 +40,10 @@ class SecretFinder {
     if (harmless.is_in(value) || value.starts_with("{dir}") || value.starts_with("{here}")) return;
     std::istringstream parts(placeholder.replaced(value, std::string_view("\0", 1)));
     for (std::string part; std::getline(parts, part, '\0');)
-      if (part.size() >= (part == value ? least : 2 * least)) all_.insert(part);
+      if (part.size() >= (part == value ? least : 2 * least))
+        all_.insert(part);
+      else if (!part.empty() && value.size() >= 2 * least)  // The braces may belong to a password.
+        all_.emplace(value);
   }
 
   /// A value such as "Bearer 123" may also show without its first word.
@@ -62,8 +65,8 @@ class SecretFinder {
     add_named(variable.substr(0, sign), variable.substr(std::min(sign + 1, variable.size())), least);
   }
 
-  /// Looks for NAME=VALUE and "NAME": "VALUE". NAME VALUE counts for an option, or at the beginning of a
-  /// line.
+  /// Looks for NAME=VALUE and "NAME": "VALUE". NAME VALUE counts for an option, at the beginning of a line,
+  /// and for the settings of Redis, which scripts often write with echo.
   void add_text(std::string_view text) {
     static const Pattern name(R"([\w.-]+)");
     static const Pattern value(
@@ -76,8 +79,8 @@ class SecretFinder {
       const std::string_view before(text.begin(), word.begin());
       const std::string_view after(word.end(), text.end());
       const bool is_in_query = before.ends_with('?') || before.ends_with('&');
-      if (word.starts_with('-') || is_assigned.is_in(after) ||
-          trimmed(before.substr(before.rfind('\n') + 1)).empty())
+      if (word.starts_with('-') || is_assigned.is_in(after) || lower_case(word) == "requirepass" ||
+          lower_case(word) == "masterauth" || trimmed(before.substr(before.rfind('\n') + 1)).empty())
         add(value.first_in(is_in_query ? after.substr(0, after.find('&')) : after));
     }
     for (const std::string_view password : in_url.all_in(text)) add(password);

@@ -74,6 +74,11 @@ TEST_F(Findings, AWarningIsSavedForOneRun_AndGitIgnoresIt) {
       hearsay({"run", "hearsay-warnings/command-fails.toml", "--json", "-"}, {.folder = folder_.path("")})
           .out,
       HasSubstr("never succeeded"));
+
+  folder_.write("hearsay-warnings/command-fails.toml", "# mine");
+  ASSERT_EQ(command("try", described, {"--only", "calm"}).exit_code, 0);
+  EXPECT_EQ(text_of(folder_.path("hearsay-warnings/command-fails.toml")), "# mine");
+  EXPECT_EQ(text_of(folder_.path("hearsay-warnings/.gitignore")), "*\n");
 }
 
 TEST_F(Findings, ASignatureHasNoSecret_AndStillMatchesItsKnownEntry) {

@@ -268,6 +268,14 @@ TEST_F(OldFiles, PartsAndNightsWithAndWithoutARecordKeepTheirFailure) {
   EXPECT_THAT(here({"merge", "--nights", "nights-2.json"}).out, HasSubstr("2 runs in 2 nights"));
 }
 
+TEST_F(OldFiles, APartAndNightsWithPairsKeepTheirFailure) {
+  const std::string signature = "lost-version: it never arrives, without faults";
+  const Json merged = json_of({"merge", "search-5.json", "--store", "new.json"});
+  EXPECT_EQ(merged["failure"]["signature"], signature);
+  EXPECT_FALSE(merged["failure"]["story"].empty());
+  EXPECT_THAT(here({"merge", "--nights", "nights-3.json"}).out, HasSubstr(signature));
+}
+
 TEST_F(OldFiles, ASweepKeepsWhatAProgramDidWrong) {
   const std::string program = "nodes.command=python3 " HEARSAY_SOURCE_DIR "/examples/flawed.py selfish";
   const Json swept = json_of({"sweep", "program.toml", "--set", program, "--loss", "0,10%"});

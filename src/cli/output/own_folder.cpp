@@ -236,6 +236,10 @@ void fill_own_folder(const std::string& path, std::map<std::string, std::string>
 void remove_own_folder(const std::string& path) {
   std::error_code error;
   remove_own_files(path);
+  // A file that the user has changed stays. So the folder stays Hearsay's, and hidden from Git.
+  if (is_there(path + '/' + kListOfFiles) &&
+      std::distance(std::filesystem::directory_iterator(path, error), {}) > 1)
+    return fill_own_folder(path, {}, Subfolders::keep);
   if (std::filesystem::remove(std::filesystem::path(path) / kListOfFiles, error)) rmdir(path.c_str());
 }
 

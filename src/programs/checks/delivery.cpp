@@ -59,9 +59,11 @@ class Delivery final : public Check {
     if (!blind.empty()) found.add(kWarning, unseen(blind.front(), blind.size()));
     for (const auto& [node, slots] : older) add_behind(node, slots, found);
     if (judged > 0) return;
-    const char* const why = holdings_.acknowledged() == 0 ? "no node acknowledged a version"
-                            : !blind.empty() ? "the read cannot show the versions of a node that restarted"
-                                             : "no node must still have any version";
+    const char* const why =
+        holdings_.acknowledged() == 0 ? "no node acknowledged a version"
+        : !blind.empty()
+            ? "the read cannot show the versions of a node that restarted or lost its subscription"
+            : "no node must still have any version";
     for (const std::string_view figure : {kGone, kMissing}) found.cannot_judge(figure, why);
   }
 

@@ -114,8 +114,7 @@ inline const measure::Flaw kStillDead = {"stays-dead",
 inline const measure::Flaw kNeverJoins = {"never-joins", "a cluster should take in a node that comes late"};
 inline const measure::Flaw kHasty = {"hasty",
                                      "a node should not declare a peer dead that runs and can be reached"};
-inline const measure::Flaw kComesBack = {"comes-back",
-                                         "a node should not take old news of a dead peer for a sign of life"};
+inline const measure::Flaw kComesBack = {"comes-back", "a node should not believe a dead peer alive again"};
 
 inline const measure::Flaw kEvictsItself = {"evicts-itself",
                                             "a node that is up should count itself among the members"};

@@ -6,12 +6,11 @@
 #include <map>
 
 #include "base/shown.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/host/net/stack.hpp"
 
 namespace hearsay::programs {
-namespace {
-
 /// An idle connection is normal. So a wait counts only if it began under load, and has a request without an
 /// answer or a peer without that connection.
 std::map<NodeId, std::string> stuck_reads_in(const Cluster& cluster) {
@@ -36,15 +35,12 @@ std::map<NodeId, std::string> stuck_reads_in(const Cluster& cluster) {
   return all;
 }
 
-}  // namespace
-
-void name_stuck_reads(const Cluster& cluster, std::vector<measure::Finding>& findings) {
+void name_stuck_reads(const StuckReads& stuck, std::vector<measure::Finding>& findings) {
   constexpr int kMostNamed = 2;
-  const std::map<NodeId, std::string> stuck = stuck_reads_in(cluster);
   for (measure::Finding& finding : findings) {
     const checks::Figure* const figure = checks::figure_named(finding.figure);
-    if (figure == nullptr ||
-        !(figure->may_mend || finding.scope.symptoms.front() == measure::Symptom::silence))
+    if (figure == nullptr || !(figure->may_mend || finding.flaw.kind == checks::kDeadlock.kind ||
+                               finding.scope.symptoms.front() == measure::Symptom::silence))
       continue;
     int named = 0;
     for (const auto& [node, sentence] : stuck) {

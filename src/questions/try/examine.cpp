@@ -108,6 +108,12 @@ bool join_earlier_failure(Tester& tester, Counterexample& failure) {
     const record::Example& first = *tester.recorder.example_of(earlier.bug);
     symptom.same_as = first.same_as.empty() ? first.signature : first.same_as;
     symptom.may_shrink = false;
+    if (shows(earlier, failure.bug.name)) {
+      const Smallest& shared = earlier.smallest.value();
+      symptom.text = std::ranges::find(shared.bugs, failure.bug.name, &verdict::Failure::signature)->text();
+      symptom.story = shared.story;
+      symptom.scenario = shared.toml;
+    }
     tester.listener.joined(symptom, *tester.recorder.example_of(earlier.key_of_example()));
     return true;
   }

@@ -8,12 +8,19 @@
 namespace hearsay::questions {
 namespace {
 
-/// Each action is a kind of its own.
+/// Each action is a kind of its own, and so is a restart at a new address or with an empty folder. An upgrade
+/// is a stop or a kill.
+std::string kind_of_step(const search::Step& step) {
+  if (step.effect == scenario::Effect::asks) return scenario::action_of(step);
+  if (step.has("address") && step.is("address", "new")) return "new address";
+  if (!step.is_death() && step.has("state") && step.is("state", "wipe")) return "empty folder";
+  return step.kind != "upgrade" ? step.kind : step.has("by") && step.is("by", "stop") ? "stop" : "kill";
+}
+
 std::set<std::string> kinds_of_step(const Counterexample& failure) {
   std::set<std::string> kinds;
   for (const search::Step& step : (failure.smallest ? failure.smallest->test : failure.row.test).steps)
-    if (step.effect != scenario::Effect::settles)
-      kinds.insert(step.effect == scenario::Effect::asks ? scenario::action_of(step) : step.kind);
+    if (step.effect != scenario::Effect::settles) kinds.insert(kind_of_step(step));
   return kinds;
 }
 

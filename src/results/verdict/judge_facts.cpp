@@ -275,7 +275,7 @@ std::string why_no_version(const Outcome& outcome) {
   if (outcome.programs && std::ranges::any_of(outcome.programs->findings, [](const measure::Finding& each) {
         return each.flaw.kind == checks::kUnseen.kind;
       }))
-    return "the read cannot show the versions of a node that restarted";
+    return "the read cannot show the versions of a node that restarted or lost its subscription";
   if (!outcome.programs || outcome.programs->unanswered == 0) return "no version was published";
   return outcome.versions.empty() ? "no node acknowledged a version"
                                   : "in some runs, no node acknowledged a version";

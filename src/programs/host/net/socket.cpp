@@ -283,6 +283,10 @@ void Socket::take_datagram(const Packet& packet) {
   wake(true, false);
 }
 
+void Socket::note_wait() {
+  if (connection_) connection_->waits_since = std::min(connection_->waits_since, stack_.now_);
+}
+
 Socket::Received Socket::receive(std::size_t most, bool peeks) {
   if (protocol_ == Protocol::udp) return receive_datagram(most, peeks);
   if (!connection_) return {.error = -ENOTCONN};
@@ -290,7 +294,6 @@ Socket::Received Socket::receive(std::size_t most, bool peeks) {
   if (tcp.unread().empty()) {
     if (tcp.peer_has_finished()) return {};
     if (const int error = take_error()) return {.error = -error};
-    connection_->waits_since = std::min(connection_->waits_since, stack_.now_);
     return {.error = connection_->is_over() || reads_no_more_ ? 0 : -EAGAIN};
   }
   Received received = {.bytes = std::string(tcp.unread().substr(0, most))};

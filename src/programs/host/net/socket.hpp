@@ -91,6 +91,9 @@ class Socket {
   };
   Received receive(std::size_t most, bool peeks = false);
 
+  /// Its program has found nothing to read, and has set no limit to its wait.
+  void note_wait();
+
   int shutdown(bool reading, bool writing);
 
   /// The events of poll.

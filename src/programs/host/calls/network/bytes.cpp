@@ -91,6 +91,9 @@ std::int64_t receive_part(Call& call, File& file, const Transfer& transfer, std:
   if ((flags & MSG_ERRQUEUE) != 0) call.machine.network->lacks("the queue of a socket's errors");
   if ((flags & (MSG_ERRQUEUE | MSG_OOB)) != 0) return (flags & MSG_OOB) != 0 ? -EINVAL : -EAGAIN;
   const net::Socket::Received received = socket.receive(transfer.size() - from, (flags & MSG_PEEK) != 0);
+  if (received.error == -EAGAIN && !is_datagram && (flags & MSG_DONTWAIT) == 0 &&
+      timeout_of(file, SO_RCVTIMEO) == kForever)
+    socket.note_wait();
   if (received.error != 0) return received.error;
   const auto copy = [&](std::uint64_t address, std::uint64_t done, std::uint64_t count) {
     return call.process.write(address, received.bytes.data() + done, count);
