@@ -29,7 +29,7 @@ room(report    IN writing  FOLDER src/results/report    USES base scenario measu
 room(page      IN writing  FOLDER src/results/page      USES base scenario measure faults engine report OWNS ${json} ZLIB::ZLIB)
 room(live      IN calls    FOLDER src/models/live       USES engine control page OWNS PkgConfig::EVENT CURL::libcurl)
 room(host      IN calls    FOLDER src/programs/host     USES base OWNS Threads::Threads PkgConfig::DW ${LDNS})
-room(images    IN writing  FOLDER src/programs/images   USES host OWNS ${json} ${ARCHIVE} ${ZSTD} ${CRYPTO} ZLIB::ZLIB)
+room(images    IN writing  FOLDER src/programs/images   USES host scenario OWNS ${json} ${ARCHIVE} ${ZSTD} ${CRYPTO} ZLIB::ZLIB)
 room(programs  IN worlds   FOLDER src/programs WITHOUT host history workload checks drafting images USES host images checks faults engine OWNS Threads::Threads ${HTTP_PARSER})
 room(drafting  IN asking   FOLDER src/programs/drafting USES programs)
 room(runner    IN judging  FOLDER src/runner            USES sim live programs verdict report OWNS Threads::Threads)

@@ -92,14 +92,21 @@ struct Stage {
   bool wants_simple = false;        ///< The step must hit only the focus, in the plainest way.
   std::string_view action = {};     ///< The step must be this action, if it is not empty.
 
-  /// All nodes in a random order, but the focus first.
+  /// All nodes in a random order, but the focus first, and side services last.
   std::vector<NodeId> order(const Draw& draw) const {
     std::vector<NodeId> all = draw.shuffled(nodes);
     std::iter_swap(all.begin(), std::ranges::find(all, focus));
+    std::stable_partition(all.begin() + 1, all.end(),
+                          [targets = scenario::targets_among(program, nodes)](NodeId node) {
+                            return std::ranges::binary_search(targets, node);
+                          });
     if (peer && peer != focus && !draw.one_in(3, "stranger"))
       std::iter_swap(all.begin() + 1, std::ranges::find(all, *peer));
     return all;
   }
+
+  /// So many nodes of that order are half of the cluster.
+  std::size_t half() const { return scenario::targets_among(program, nodes).size() / 2; }
 
   /// The key "nodes": the focus alone; or mostly that, but also two nodes, all, or one with a role.
   std::string one() const { return fmt::format("nodes = {}", focus); }

@@ -126,7 +126,7 @@ std::vector<Drawing> drawings_of_partition() {
   return {
       {.name = "split",
        .noun = "a partition",
-       .keys = [](const Draw& draw, const Stage& stage) { return drawn_sides(draw, stage, stage.nodes / 2); },
+       .keys = [](const Draw& draw, const Stage& stage) { return drawn_sides(draw, stage, stage.half()); },
        .weight = 2,
        .maelstrom_has_it = true},
       {.name = "alone",
@@ -154,7 +154,7 @@ std::vector<Drawing> drawings_of_partition() {
        .noun = "a missing route",
        .keys =
            [](const Draw& draw, const Stage& stage) {
-             return drawn_sides(draw, stage, draw.one_in(2, "alone") ? 1 : stage.nodes / 2) +
+             return drawn_sides(draw, stage, draw.one_in(2, "alone") ? 1 : stage.half()) +
                     "\nhow = \"unreachable\"";
            },
        .crashes_many_programs = true},

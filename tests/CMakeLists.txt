@@ -72,7 +72,7 @@ if(NOT HEARSAY_SANITIZE)
 endif()
 
 # Most tests of commands start whole clusters, so they belong to the gate. These are quick.
-set(quick_commands StoryOfAFailure.* Listed* ExitCode.* Failure.* RunCommand.* Output.* Commands.* Help.* Init.*
+set(quick_commands Recognition.* ImageCache.* StoryOfAFailure.* Listed* ExitCode.* Failure.* RunCommand.* Output.* Commands.* Help.* Init.*
                    List.* Options.* Version.* AFailure.* EvidenceOfAFailure.Has*)
 list(JOIN quick_commands : quick_commands)
 

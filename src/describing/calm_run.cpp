@@ -4,11 +4,14 @@
 
 #include "base/errors.hpp"
 #include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "results/verdict/failure.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 
 namespace hearsay::describing {
+
+namespace {
 
 measure::Outcome outcome_of_one_run(runner::Runner& runner, const scenario::Scenario& scenario) {
   measure::Outcome outcome = runner::run_once(runner, scenario);
@@ -16,12 +19,25 @@ measure::Outcome outcome_of_one_run(runner::Runner& runner, const scenario::Scen
   return outcome;
 }
 
+}  // namespace
+
+/// Values that no request uses are no mistake once a setting has changed [nodes].
+Services services_after(runner::Runner& runner, const scenario::Table& tree, const scenario::Scenario& read,
+                        const std::string& length) {
+  const std::vector<std::string> settings = {
+      "clients.quiet=1s", "run.length=" + length,
+      "nodes.hangs_after=" + format_duration(read.programs.hangs_after)};
+  return outcome_of_one_run(runner, runner::load_text(without_faults(tree), read.file, settings))
+      .programs.value()
+      .traffic.services;
+}
+
 Trouble trouble_of(runner::Runner& runner, const std::string& description,
                    std::vector<std::string> settings) try {
   settings.insert(settings.begin(), {"publish.deadline=10s", "clients.quiet=2m"});
   const scenario::Scenario scenario = runner::load_text(description, "the draft", settings);
   const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, outcome_of_one_run(runner, scenario));
-  return bugs.empty() ? Trouble() : Trouble{printable(bugs.front().text()), true};
+  return bugs.empty() ? Trouble() : Trouble{printable(bugs.front().text()), bugs.front().finding.flaw};
 } catch (const CannotRun& error) {
   std::string_view why = error.what();
   why = why.substr(0, why.find('\n'));

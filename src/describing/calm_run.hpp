@@ -2,21 +2,26 @@
 
 // Single runs that show whether a description works.
 
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "describing/services.hpp"
 #include "measure/outcome.hpp"
 #include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::describing {
 
-/// Throws CannotRun, or runner::Interrupted.
-measure::Outcome outcome_of_one_run(runner::Runner& runner, const scenario::Scenario& scenario);
+/// Runs the containers without faults for this time, such as "1m". Throws CannotRun, or runner::Interrupted.
+Services services_after(runner::Runner& runner, const scenario::Table& tree, const scenario::Scenario& read,
+                        const std::string& length);
 
 struct Trouble {
   std::string why = {};  ///< This is the first line of what went wrong. It is empty if the run passed.
-  bool is_bug = false;   ///< The cluster has formed, and a check has failed.
+  std::optional<measure::Flaw> bug = {};  ///< The cluster has formed, and a check has found this.
+
+  bool has_run() const { return why.empty() || bug; }
 };
 
 /// Runs a description once with these settings.

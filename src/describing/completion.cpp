@@ -9,44 +9,54 @@
 
 #include "base/errors.hpp"
 #include "base/unicode.hpp"
-#include "base/units.hpp"
 #include "describing/calm_run.hpp"
 #include "describing/recognition.hpp"
 #include "describing/services.hpp"
 #include "programs/drafting/first_look.hpp"
-#include "programs/images/image.hpp"
-#include "runner/load.hpp"
-#include "scenario/compose/service.hpp"
+#include "scenario/compose/networks.hpp"
 #include "scenario/fault_writer.hpp"
 #include "scenario/groups.hpp"
-#include "scenario/placeholders.hpp"
-#include "scenario/written.hpp"
+#include "scenario/load.hpp"
+#include "scenario/mount_date.hpp"
 
 namespace hearsay::describing {
 namespace {
 
-using Services = std::vector<measure::Programs::Service>;
-
-std::vector<NodeId> nodes_with_images(const scenario::Scenario& read) {
-  std::vector<NodeId> all;
-  for (NodeId node = 0; node < read.cluster.nodes; ++node)
-    if (scenario::server_of(read.programs, node).container) all.push_back(node);
-  return all;
-}
-
-const scenario::Container& container_of(const scenario::Scenario& read, NodeId node) {
-  return scenario::server_of(read.programs, node).container.value();
-}
+using Notices = std::vector<std::string>;
 
 bool has_requests(const scenario::Server& server) {
   return server.members || server.write || server.agree ||
          server.invariants.size() > server.invariants.count(std::string(scenario::kHealthcheck));
 }
 
-void add_healthcheck_of(const images::Image& image, scenario::Table& service) {
-  const scenario::Node invariant = scenario::compose::invariant_of_health(image.healthcheck, {image.name});
-  if (invariant.as<bool>() == nullptr)
-    service.table_at("invariants").set_missing(std::string(scenario::kHealthcheck), invariant.value);
+/// Only later releases say in a kept test which signature must be absent.
+bool is_kept_by_release_07(const scenario::Table& tree, const scenario::Scenario& read) {
+  const scenario::Member* const run = tree.find("run");
+  return run != nullptr && run->node.as<scenario::Table>() != nullptr &&
+         run->node.as<scenario::Table>()->find("exact_seed") != nullptr &&
+         !scenario::is_regression_test(read);
+}
+
+/// A test that release 0.7 has kept repeats an exact run, so it keeps the date and the addresses of that
+/// release.
+void set_date_and_addresses(Completion& done, const scenario::Scenario& read) {
+  scenario::Table& nodes = done.tree.table_at("nodes");
+  const auto is_composed = [&](const char* key) {
+    return nodes.find(key) != nullptr && scenario::is_yaml(nodes.find(key)->where.file);
+  };
+  if (!read.programs.server.value().one_host)
+    nodes.set_missing("subnet", scenario::node_of(scenario::compose::kUsualSubnet).value);
+  if (is_kept_by_release_07(done.tree, read)) {
+    if (is_composed("subnet"))
+      nodes.set_text("subnet", scenario::has_fixed_addresses(read.programs)
+                                   ? nodes.table_at("subnet").find_text("network")->text
+                                   : scenario::compose::kUsualSubnet);
+  } else if (is_composed("group") && nodes.find("date") == nullptr) {
+    nodes.set_text("date", scenario::kDateOfMounts);
+    if (const std::optional<scenario::Date> date = scenario::date_after_mounts(nodes))
+      done.notices.push_back(
+          fmt::format("The clocks start at {} UTC, after the newest mounted file", date->text));
+  }
 }
 
 void tell_of_missing_healthchecks(Notices& notices, scenario::Table& tree, const scenario::Scenario& read) {
@@ -78,11 +88,6 @@ std::uint16_t lasting_port_of(const measure::Programs::Service& service, NodeId 
   return 0;
 }
 
-std::string name_of_service(const scenario::Scenario& read, NodeId node) {
-  const scenario::Group* const group = scenario::group_of(read.programs, node);
-  return group != nullptr && !group->name.empty() ? group->name : scenario::name_of_node(node);
-}
-
 /// Says which node is which service, and what the first run has shown of it. `services` is empty if that run
 /// failed.
 void tell_of_services(Notices& notices, const scenario::Scenario& read, const Services& services) {
@@ -106,7 +111,7 @@ bool is_silent(const Services& services) {
 [[noreturn]] void refuse_silence(const scenario::Scenario& read) {
   std::set<std::string> names;
   for (const NodeId node : nodes_with_images(read))
-    names.insert(images::image_named(container_of(read, node).image).name);
+    names.insert(container_of(read, node).image.substr(0, container_of(read, node).image.rfind('#')));
   throw CannotRun(
       printable(fmt::format("the containers of {} sent each other no packet in a run without faults, so they "
                             "form no cluster. Do their "
@@ -130,21 +135,17 @@ void keep_only_the_start(scenario::Table& service) {
                 [](const scenario::Member& each) { return each.key != scenario::kHealthcheck; });
 }
 
-void add_what_a_run_shows(runner::Runner& runner, Notices& notices, scenario::Table& tree,
-                          const scenario::Scenario& read) {
+void add_what_a_run_shows(runner::Runner& runner, Completion& done, const scenario::Scenario& read,
+                          const HasProgram& has_program) {
+  scenario::Table& tree = done.tree;
+  Notices& notices = done.notices;
   scenario::Table bare = tree;
   for (NodeId node = 0; node < read.cluster.nodes; ++node)
     for (scenario::Table* const table : {&bare.table_at("nodes"), &table_of_node(bare, read, node)})
       if (scenario::server_of(read.programs, node).container) keep_only_the_start(*table);
   const auto look = [&](const std::string& length) {
-    // Values that only the requests use are no mistake once a setting has changed [nodes].
-    const std::vector<std::string> settings = {
-        "clients.quiet=1s", "run.length=" + length,
-        "nodes.hangs_after=" + format_duration(read.programs.hangs_after)};
     try {
-      return outcome_of_one_run(runner, runner::load_text(without_faults(bare), read.file, settings))
-          .programs.value()
-          .traffic.services;
+      return services_after(runner, bare, read, length);
     } catch (const CannotRun&) {
       tell_of_services(notices, read, {});
       throw;
@@ -167,8 +168,12 @@ void add_what_a_run_shows(runner::Runner& runner, Notices& notices, scenario::Ta
       service.set_missing("port", std::int64_t{port});
   }
   if (has_requests(read.programs.server.value())) return;
-  if (add_requests_of_known_server(runner, notices, tree, read, services, is_silent(services))) return;
-  if (is_silent(services)) refuse_silence(read);
+  const Recognized known = recognize(runner, done, read, {services, is_silent(services), has_program});
+  if (known == Recognized::without_checks)
+    notices.emplace_back(
+        R"(The containers run a known server, but its usual requests do not work. If they need a password, give it in "login" or "headers" of a description)");
+  if (known != Recognized::with_checks && is_silent(services)) refuse_silence(read);
+  if (known != Recognized::nothing) return;
   notices.push_back(
       "Hearsay judges only crashes, hangs, restart loops, healthchecks, storms and islands. It does not see "
       "whether nodes agree on their members, or whether writes arrive. A description that has \"members\", "
@@ -177,28 +182,19 @@ void add_what_a_run_shows(runner::Runner& runner, Notices& notices, scenario::Ta
 
 }  // namespace
 
-Completion complete(runner::Runner& runner, scenario::Table tree, const scenario::Scenario& read) {
-  const std::vector<NodeId> nodes = nodes_with_images(read);
-  const bool is_complete =
-      std::ranges::none_of(nodes, [&](NodeId node) { return container_of(read, node).needs_first_run; });
-  for (const NodeId node : nodes) {
-    const images::Image& image = images::image_named(container_of(read, node).image);
-    scenario::Table& service = table_of_node(tree, read, node);
-    (service.find("image") != nullptr ? service : tree.table_at("nodes")).find("image")->node.value =
-        scenario::node_of(image.pinned()).value;
-    if (!is_complete) add_healthcheck_of(image, service);
-  }
-  if (is_complete) return {tree};
-  Notices notices;
-  tell_of_missing_healthchecks(notices, tree, read);
-  if (const scenario::Server& all = read.programs.server.value(); !all.one_host)
-    tree.table_at("nodes").set_missing("subnet", scenario::node_of("172.18.0.0/16").value);
+Completion complete(runner::Runner& runner, Completion done, const scenario::Scenario& read,
+                    const HasProgram& has_program) {
+  if (std::ranges::none_of(nodes_with_images(read),
+                           [&](NodeId node) { return container_of(read, node).needs_first_run; }))
+    return done;
+  tell_of_missing_healthchecks(done.notices, done.tree, read);
+  set_date_and_addresses(done, read);
   try {
-    add_what_a_run_shows(runner, notices, tree, read);
+    add_what_a_run_shows(runner, done, read, has_program);
   } catch (const CannotRun& error) {
-    return {tree, notices, error.what()};
+    done.refusal = error.what();
   }
-  return {tree, notices};
+  return done;
 }
 
 }  // namespace hearsay::describing

@@ -50,7 +50,9 @@ DraftedRequests requests_of_services(runner::Runner& runner, const scenario::Sce
   if (seen.talks) return tried_requests(scenario.programs, seen, 0, why_not, true);
   DraftedRequests guessed = guessed_requests(seen, 0);
   return {.members = guessed.members,
-          .remarks = "the first three containers showed no requests; write \"members\" yourself\n"};
+          .remarks =
+              "to find requests, the first three containers must be members that talk to each other; write "
+              "\"members\" yourself\n"};
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/drafting/observer.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/written.hpp"
@@ -77,10 +78,13 @@ std::string as_comments(std::string_view lines) {
 
 struct TriedLines {
   std::string lines;
-  bool sees_most = false;  ///< A bug that these lines show must not be hidden by weaker ones.
+  bool sees_most = false;        ///< A bug that these lines show must not be hidden by weaker ones.
+  bool may_miss_deaths = false;  ///< A death that a node learns by gossip may have another line in its log.
   Trouble trouble = {};
 
-  bool shows_a_bug() const { return sees_most && trouble.is_bug; }
+  bool shows_a_bug() const {
+    return trouble.bug && (sees_most || !may_miss_deaths || trouble.bug->kind != checks::kNeverSeenDead.kind);
+  }
 };
 
 /// Returns the first lines that work, or else the first ones.
@@ -89,7 +93,7 @@ TriedLines first_that_works(std::vector<TriedLines> all,
   all.resize(std::min(all.size(), kMostTriedRequests));
   for (TriedLines& each : all) {
     each.trouble = try_lines(each.lines);
-    if (each.trouble.why.empty() || each.shows_a_bug()) return each;
+    if (each.trouble.why.empty() || (each.sees_most && each.shows_a_bug())) return each;
   }
   return all.at(0);
 }
@@ -151,7 +155,7 @@ DraftedRequests tried_requests(const scenario::Programs& programs, const draftin
   for (const auto& [members, identity] : suggested.members)
     all.push_back(
         {(identity ? request_line("identity", *identity, port) : "") + request_line("members", members, port),
-         identity.has_value()});
+         identity.has_value(), !members.gone.empty()});
   bool has_members = false;
   if (!all.empty()) {
     const TriedLines tried = first_that_works(all, [&](const std::string& lines) {
@@ -166,11 +170,18 @@ DraftedRequests tried_requests(const scenario::Programs& programs, const draftin
                   "wrong or the server has a bug: " +
                   tried.trouble.why) +
                   (has_members ? tried.lines : as_comments(tried.lines));
-    if (!has_members)
+    if (!tried.trouble.why.empty() && !tried.sees_most)
       requests.members +=
           remark("if peers take a restarted node for a new member, \"identity\" tells its lives apart");
   } else if (seen.talks) {
     requests.members.insert(0, remark("no log and no answer showed \"members\" in a run with a kill"));
+  }
+
+  if (!has_members && !suggested.after_kill.empty()) {
+    std::string lines = "after node 2 was killed, the others logged:\n";
+    for (const std::string& line : suggested.after_kill) lines += "  " + printable(line) + '\n';
+    requests.remarks += lines;
+    requests.members += as_comments(capitalized(lines));
   }
 
   all.clear();
@@ -185,8 +196,10 @@ DraftedRequests tried_requests(const scenario::Programs& programs, const draftin
       remark(works ? "\"write\" and \"read\" held in a run without faults"
                    : "\"write\" and \"read\" are guesses, and did not work: " + tried.trouble.why);
   const bool has_more = has_members || is_judged_anyway;
-  if (!works && !has_more) said += remark("fix them, or delete both and write \"members\"");
-  requests.versions = said + (!works && has_more ? as_comments(tried.lines) : tried.lines);
+  if (!works && !has_more) said += remark("nothing is checked yet: fix them, or write \"members\"");
+  requests.versions = said + (works ? tried.lines : as_comments(tried.lines));
+  if (!works && !has_more)
+    requests.versions += "write = false   # replace these two lines with your requests\nread = false\n";
   return requests;
 }
 

@@ -26,8 +26,7 @@ DraftedRequests guessed_requests(const drafting::Listening& seen, std::uint16_t 
 /// Runs the description with these requests and faults.
 using WhyNot = std::function<Trouble(const DraftedRequests& requests, std::string_view faults)>;
 
-/// Finds requests in a run of three nodes, and tries each. A guess that does not work stays in force only if
-/// there is nothing else to judge.
+/// Finds requests in a run of three nodes, and tries each. A guess that does not work becomes a comment.
 DraftedRequests tried_requests(const scenario::Programs& programs, const drafting::Listening& seen,
                                std::uint16_t port, const WhyNot& why_not, bool is_judged_anyway);
 

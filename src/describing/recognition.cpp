@@ -10,10 +10,10 @@
 
 #include "base/text.hpp"
 #include "describing/calm_run.hpp"
-#include "describing/services.hpp"
+#include "describing/probes.hpp"
 #include "describing/shipped.hpp"
-#include "programs/container.hpp"
 #include "scenario/groups.hpp"
+#include "scenario/secret_references.hpp"
 
 namespace hearsay::describing {
 namespace {
@@ -22,59 +22,104 @@ using scenario::Member;
 using scenario::Table;
 using Keys = std::vector<std::string>;
 
-/// Each check of a known server is tried with the keys that it needs.
-const std::vector<Keys>& checks_to_try() {
-  static const std::vector<Keys> all = {
-      {"members", "identity"}, {"write", "read"}, {"agree"}, {"invariants"}};
-  return all;
+/// Returns the [nodes] of a shipped description for one node: with its ports, and without what it cannot
+/// answer.
+Table requests_for(Table asks, const Access& access) {
+  const std::int64_t usual = std::get<std::int64_t>(asks.find("port")->node.value);
+  const auto is_out_of_reach = [&](Member& request) {
+    Table* const table = std::get_if<Table>(&request.node.value);
+    if (table == nullptr || (table->find("http") == nullptr && table->find("send") == nullptr)) return false;
+    Member* const port = table->find("port");
+    const auto own = access.ports.find(port == nullptr ? usual : std::get<std::int64_t>(port->node.value));
+    if (own != access.ports.end() && port != nullptr) port->node.value = own->second;
+    return own == access.ports.end();
+  };
+  const bool needs_identity = asks.find("identity") != nullptr;
+  for (const char* const key : {"invariants", "actions", "roles"})
+    std::erase_if(asks.table_at(key).members, is_out_of_reach);
+  std::erase_if(asks.members, is_out_of_reach);
+  std::erase_if(asks.members, [&](const Member& each) {
+    return access.refused.contains(each.key) ||
+           (each.node.as<Table>() != nullptr && each.node.as<Table>()->members.empty());
+  });
+  if (asks.find("write") == nullptr) asks.erase("read");
+  if (needs_identity && asks.find("identity") == nullptr) asks.erase("members");
+  access.ports.contains(usual) ? static_cast<void>(asks.set("port", access.ports.at(usual)))
+                               : asks.erase("port");
+  scenario::merge_nodes(asks, Table(access.keys));
+  return asks;
 }
+
+/// One known server that the containers may be.
+struct Candidate {
+  std::string program;
+  Table shipped;
+  std::map<NodeId, Table> asks = {};  ///< It has the nodes that can show their members or their data.
+  bool is_as_shipped = true;          ///< All nodes answer on the usual port, and without credentials.
+};
 
 class Recognition {
  public:
-  Recognition(runner::Runner& runner, Notices& notices, Table& tree, const scenario::Scenario& read,
-              std::string program, std::vector<NodeId> nodes)
-      : runner_(runner),
-        notices_(notices),
-        tree_(tree),
-        read_(read),
-        program_(std::move(program)),
-        nodes_(std::move(nodes)),
-        shipped_(asking_of(program_).value()) {}
+  Recognition(runner::Runner& runner, Completion& done, const scenario::Scenario& read, const FirstRun& first,
+              Candidate server)
+      : runner_(runner), done_(done), read_(read), first_(first), server_(std::move(server)) {}
 
-  bool add(const std::vector<measure::Programs::Service>& services, bool is_silent) {
-    const auto usual = static_cast<std::uint16_t>(*asks().find("port")->node.as<std::int64_t>());
-    Table plain = tree_;
+  /// Returns false, and adds nothing, if neither members nor data can be checked.
+  bool add() {
     for (NodeId node = 0; node < read_.cluster.nodes; ++node) {
       Table& service = table_of_node(tree_, read_, node);
-      if (std::ranges::count(nodes_, node) == 0)
+      if (!server_.asks.contains(node))
         service.set("member", false);
-      else if (services[node].tcp.contains(usual) && scenario::server_of(read_.programs, node).port == 0)
-        service.put(*asks().find("port"));
+      else if (const Member* const port = server_.asks.at(node).find("port");
+               port != nullptr && scenario::server_of(read_.programs, node).port == 0)
+        service.put(*port);
     }
-    tree_ = with(tree_, {"values", "files", "absent"});
-    if (is_silent || std::ranges::any_of(services, &measure::Programs::Service::has_finished))
-      tree_ = with(tree_, {"setup"});
-    const Keys taken = working_checks();
-    if (taken.empty()) {
-      tree_ = std::move(plain);
-      return false;
-    }
-    if (std::ranges::count(taken, "write") > 0) add_expectations();
-    notices_.push_back(fmt::format("The containers run {}, so Hearsay asks them as it asks that server: {}",
-                                   program_, fmt::join(taken, ", ")));
-    if (std::ranges::count(taken, "invariants") > 0 && std::ranges::count(taken, "members") > 0)
-      add_operations();
+    tree_ = with(tree_, {"values", "files", "absent", "login", "headers"});
+    if (first_.is_silent) form_cluster();
+    if (const Keys all = {"members", "identity", "write", "read", "agree", "invariants"};
+        trouble_with(all).why.empty())
+      take(all);
+    else
+      take_one_by_one();
+    if (!has("members") && !has("write")) return false;
+    if (has_job() && has_formed_) tree_ = with(tree_, {"setup"});
+    name_unanswered_checks();
+    if (has("write") && !loses_without_faults_) add_expectations();
+    done_.notices.push_back(
+        fmt::format("The containers run {}, so Hearsay asks them as it asks that server: {}", server_.program,
+                    fmt::join(taken_, ", ")));
+    if (is_everywhere("invariants") && is_everywhere("members") && has("members")) add_operations();
+    scenario::conceal_secrets(tree_);
+    done_.tree = std::move(tree_);
     return true;
   }
 
  private:
-  Table& asks() { return shipped_.table_at("nodes"); }
+  bool has(const char* key) const { return std::ranges::count(taken_, key) > 0; }
+  std::ptrdiff_t nodes_with(std::string_view key) const {
+    return std::ranges::count_if(server_.asks,
+                                 [key](const auto& each) { return each.second.find(key) != nullptr; });
+  }
+  bool is_everywhere(std::string_view key) const { return nodes_with(key) == std::ssize(server_.asks); }
+
+  bool has_job() const {
+    return std::ranges::any_of(first_.services, &measure::Programs::Service::has_finished);
+  }
+
+  void name_unanswered_checks() {
+    for (const char* const key : {"members", "write", "agree"})
+      if (server_.shipped.table_at("nodes").find(key) != nullptr && !is_everywhere(key))
+        done_.notices.push_back(fmt::format(
+            "The usual {} of {} is left out on {} of {} nodes: its port is closed, it needs a password, or "
+            "their configuration does not allow it",
+            quote(key), server_.program, std::ssize(server_.asks) - nodes_with(key), server_.asks.size()));
+  }
 
   /// Returns the tree with these keys of the known server on its nodes.
-  Table with(Table tree, const Keys& keys) {
-    for (const NodeId node : nodes_)
+  Table with(Table tree, const Keys& keys) const {
+    for (const auto& [node, asks] : server_.asks)
       for (const std::string& key : keys) {
-        const Member* const member = asks().find(key);
+        const Member* const member = asks.find(key);
         if (member == nullptr) continue;
         Table added = {{*member}};
         Table& service = key == "absent" ? tree.table_at("nodes") : table_of_node(tree, read_, node);
@@ -84,39 +129,60 @@ class Recognition {
     return tree;
   }
 
-  std::string why_not(const Table& tree) {
-    return trouble_of(runner_, without_faults(tree), {"run.length=10s", "nodes.start_within=2m"}).why;
+  Trouble trouble_with(const Keys& keys) {
+    return trouble_of(runner_, without_faults(with(tree_, keys)),
+                      {"run.length=10s", "nodes.start_within=2m"});
   }
 
-  /// Usually all work together, so that one run is enough.
-  Keys working_checks() {
-    Keys all;
-    for (const Keys& keys : checks_to_try())
-      std::ranges::copy_if(keys, std::back_inserter(all),
-                           [&](const std::string& key) { return asks().find(key) != nullptr; });
-    if (Table whole = with(tree_, all); why_not(whole).empty()) {
-      tree_ = std::move(whole);
-      return all;
-    }
-    all.clear();
-    for (const Keys& keys : checks_to_try()) {
-      if (asks().find(keys.front()) == nullptr) continue;
-      Table more = with(tree_, keys);
-      if (const std::string why = why_not(more); !why.empty()) {
-        notices_.push_back(
-            fmt::format("The containers run {}, but its usual {} does not work here, and is left out: {}",
-                        program_, quote(keys.front()), why));
-        continue;
+  void take(const Keys& keys) {
+    tree_ = with(tree_, keys);
+    std::ranges::copy_if(keys, std::back_inserter(taken_),
+                         [this](const std::string& key) { return nodes_with(key) > 0; });
+  }
+
+  /// Adds the server's own "setup", once. Returns whether it did.
+  bool form_cluster() {
+    if (nodes_with("setup") == 0 || std::exchange(has_setup_, true)) return false;
+    tree_ = with(tree_, {"setup"});
+    done_.caveats.emplace_back(
+        "The containers form no cluster by themselves, so Hearsay has told them to meet");
+    return true;
+  }
+
+  /// A check is left out only if its run could not judge it, as when the log lacks its lines.
+  Trouble take_if_it_judges(const Keys& keys) {
+    if (nodes_with(keys.front()) == 0) return {};
+    Trouble trouble = trouble_with(keys);
+    if (trouble.has_run())
+      take(keys);
+    else
+      done_.notices.push_back(
+          fmt::format("The containers run {}, but its usual {} does not work here, and is left out: {}",
+                      server_.program, quote(keys.front()), trouble.why));
+    return trouble;
+  }
+
+  /// If the cluster does not form, "members" stays, and the command's own run tells which node is missing.
+  /// Hearsay does not finish the work of a job.
+  void take_one_by_one() {
+    if (nodes_with("members") > 0 && take_if_it_judges({"identity"}).has_run()) {
+      take({"members"});
+      has_formed_ =
+          trouble_with({}).has_run() || (!has_job() && form_cluster() && trouble_with({}).has_run());
+      if (!has_formed_) {
+        done_.caveats.emplace_back(
+            "The cluster did not form within 2m, so Hearsay asks only for its members. If a service belongs "
+            "to another cluster, give it member = false in a description");
+        return;
       }
-      tree_ = std::move(more);
-      std::ranges::copy_if(keys, std::back_inserter(all),
-                           [&](const std::string& key) { return asks().find(key) != nullptr; });
     }
-    return all;
+    loses_without_faults_ = take_if_it_judges({"write", "read"}).bug.has_value();
+    take_if_it_judges({"agree"});
+    take_if_it_judges({"invariants"});
   }
 
   void add_expectations() {
-    const Member* const theirs = shipped_.find("expect");
+    const Member* const theirs = server_.shipped.find("expect");
     if (theirs == nullptr) return;
     tree_.set_missing("expect", scenario::Array());
     auto& ours = std::get<scenario::Array>(tree_.find("expect")->node.value);
@@ -130,54 +196,112 @@ class Recognition {
     }
   }
 
-  /// These would change the cluster, so they are not tried. One whose program an image lacks is left out.
+  /// These would change the cluster, so they are not tried. A command needs its program, and knows only the
+  /// usual port.
   void add_operations() {
     std::set<std::string> programs;
-    Keys left_out;
+    std::set<std::string> left_out;
     const auto cannot_run = [&](const Member& request) {
       const Table* const table = request.node.as<Table>();
       const scenario::Text* const run = table == nullptr ? nullptr : table->find_text("run");
       const std::string program = run == nullptr ? "" : run->text.substr(0, run->text.find(' '));
-      if (run == nullptr || std::ranges::all_of(nodes_, [&](NodeId node) {
-            return programs::Container(scenario::server_of(read_.programs, node), "").has_program(program);
-          }))
+      if (run == nullptr ||
+          (server_.is_as_shipped && std::ranges::all_of(server_.asks, [&](const auto& each) {
+             return first_.has_program(each.first, program);
+           })))
         return false;
       programs.insert(program);
-      left_out.push_back(request.key);
+      left_out.insert(request.key);
       return true;
     };
-    asks().erase("setup");
-    std::erase_if(asks().members, cannot_run);
-    std::erase_if(asks().table_at("actions").members, cannot_run);
+    for (auto& [node, asks] : server_.asks) {
+      std::erase_if(asks.members, cannot_run);
+      std::erase_if(asks.table_at("actions").members, cannot_run);
+    }
     tree_ = with(tree_, {"join", "leave", "remove", "roles", "actions"});
     if (!left_out.empty())
-      notices_.push_back(fmt::format("The image lacks {}, so these operations are left out: {}",
-                                     fmt::join(programs, " and "), fmt::join(left_out, ", ")));
+      done_.notices.push_back(
+          fmt::format("{}, so these operations are left out: {}",
+                      server_.is_as_shipped ? fmt::format("The image lacks {}", fmt::join(programs, " and "))
+                                            : "The servers have their own ports or a password",
+                      fmt::join(left_out, ", ")));
   }
 
   runner::Runner& runner_;
-  Notices& notices_;
-  Table& tree_;
+  Completion& done_;
   const scenario::Scenario& read_;
-  std::string program_;
-  std::vector<NodeId> nodes_;
-  Table shipped_;
+  const FirstRun& first_;
+  Candidate server_;
+  Table tree_ = done_.tree;
+  Keys taken_;
+  bool has_setup_ = false;
+  bool has_formed_ = true;
+  bool loses_without_faults_ = false;  // Then a lost version does not only warn.
 };
+
+/// Returns the nodes of the known program that most members run.
+std::vector<NodeId> nodes_of_known_program(const scenario::Scenario& read, const Services& services) {
+  std::map<std::string_view, std::vector<NodeId>> known;
+  for (const NodeId node : nodes_with_images(read))
+    if (const auto servers = servers_behind(services.at(node).program);
+        !servers.empty() && !services[node].tcp.empty() && scenario::server_of(read.programs, node).is_member)
+      known[servers.front()->runs].push_back(node);
+  const auto most = std::ranges::max_element(known, {}, [](const auto& each) { return each.second.size(); });
+  return most == known.end() ? std::vector<NodeId>() : most->second;
+}
+
+/// A server may exit with 0 after a bad option, and then looks like a job.
+void doubt_idle_jobs(const std::string& image, const scenario::Scenario& read, const Services& services,
+                     Completion& done) {
+  for (const NodeId node : nodes_with_images(read))
+    if (const scenario::Container& own = container_of(read, node);
+        services[node].has_finished && !services[node].is_addressed && !own.is_job && own.image == image)
+      done.caveats.push_back(
+          fmt::format("The service {} has the image of the servers, but exits without talking to them. "
+                      "Hearsay takes it for a job",
+                      name_of_service(read, node)));
+}
+
+Candidate probed(runner::Runner& runner, const Table& tree, const scenario::Scenario& read,
+                 const KnownServer& known, const std::vector<NodeId>& nodes, const Services& services) {
+  Candidate server = {std::string(known.program), asking_of(known)};
+  const Table& usual = server.shipped.table_at("nodes");
+  const std::int64_t port = std::get<std::int64_t>(usual.find("port")->node.value);
+  for (const auto& [node, access] : probe(runner, tree, read, server.shipped, nodes, services))
+    if (Table asks = requests_for(usual, access);
+        asks.find("members") != nullptr || asks.find("write") != nullptr) {
+      server.asks[node] = std::move(asks);
+      server.is_as_shipped &= !access.needs_credentials && !scenario::server_of(read.programs, node).login &&
+                              access.ports.contains(port) && access.ports.at(port) == port;
+    }
+  return server;
+}
 
 }  // namespace
 
-/// Of several known servers, the one with most nodes counts.
-bool add_requests_of_known_server(runner::Runner& runner, Notices& notices, Table& tree,
-                                  const scenario::Scenario& read,
-                                  const std::vector<measure::Programs::Service>& services, bool is_silent) {
-  std::map<std::string, std::vector<NodeId>> known;
-  for (NodeId node = 0; node < services.size(); ++node)
-    if (scenario::server_of(read.programs, node).container && !services[node].tcp.empty() &&
-        asking_of(services[node].program))
-      known[services[node].program].push_back(node);
-  const auto most = std::ranges::max_element(known, {}, [](const auto& each) { return each.second.size(); });
-  return most != known.end() && most->second.size() > 1 &&
-         Recognition(runner, notices, tree, read, most->first, most->second).add(services, is_silent);
+Recognized recognize(runner::Runner& runner, Completion& done, const scenario::Scenario& read,
+                     const FirstRun& first) {
+  const std::vector<NodeId> nodes = nodes_of_known_program(read, first.services);
+  if (nodes.size() < 2) return Recognized::nothing;
+  const std::vector<const KnownServer*> servers = servers_behind(first.services[nodes.front()].program);
+  for (const NodeId node : nodes)
+    table_of_node(done.tree, read, node)
+        .table_at("container")
+        .set_text("recognized", std::string(servers.front()->runs));
+  doubt_idle_jobs(container_of(read, nodes.front()).image, read, first.services, done);
+  for (const KnownServer* known : servers) {
+    Candidate server = probed(runner, done.tree, read, *known, nodes, first.services);
+    std::set<std::string> unasked;
+    for (const NodeId node : nodes)
+      if (!server.asks.contains(node)) unasked.insert(name_of_service(read, node));
+    if (server.asks.size() < 2 || !Recognition(runner, done, read, first, std::move(server)).add()) continue;
+    if (!unasked.empty())
+      done.caveats.push_back(fmt::format(
+          "Hearsay did not check the members or the data of {}: they do not answer the requests for {}",
+          fmt::join(unasked, ", "), known->program));
+    return Recognized::with_checks;
+  }
+  return Recognized::without_checks;
 }
 
 }  // namespace hearsay::describing

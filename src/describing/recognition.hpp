@@ -1,22 +1,24 @@
+// Recognises a known server in an image, and asks it as its shipped description does.
 #pragma once
 
-// Recognises a known server in an image, and asks it as its shipped description does.
-
-#include <vector>
+#include <cstdint>
 
 #include "describing/services.hpp"
-#include "measure/outcome.hpp"
 #include "runner/runner.hpp"
-#include "scenario/scenario.hpp"
-#include "scenario/tree.hpp"
 
 namespace hearsay::describing {
 
-/// Adds those requests that work in a run without faults, and names the others. `services` is what such a run
-/// has shown of each node. If it `is_silent`, the server's `setup` may form the cluster. Returns whether any
-/// request was added.
-bool add_requests_of_known_server(runner::Runner& runner, Notices& notices, scenario::Table& tree,
-                                  const scenario::Scenario& read,
-                                  const std::vector<measure::Programs::Service>& services, bool is_silent);
+/// What the images and a first run have shown.
+struct FirstRun {
+  const Services& services;
+  bool is_silent;  ///< The containers sent each other no packet.
+  const HasProgram& has_program;
+};
+
+enum class Recognized : std::uint8_t { nothing, without_checks, with_checks };
+
+/// Adds each check that Hearsay can evaluate, whatever its answer is, and names the others. Throws CannotRun.
+Recognized recognize(runner::Runner& runner, Completion& done, const scenario::Scenario& read,
+                     const FirstRun& first);
 
 }  // namespace hearsay::describing

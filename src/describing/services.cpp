@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "scenario/groups.hpp"
+#include "scenario/placeholders.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::describing {
@@ -14,6 +15,22 @@ scenario::Table& table_of_node(scenario::Table& tree, const scenario::Scenario& 
   auto& groups = std::get<scenario::Array>(nodes.find("group")->node.value);
   return std::get<scenario::Table>(
       groups.at(static_cast<std::size_t>(group - read.programs.groups.data())).value);
+}
+
+std::vector<NodeId> nodes_with_images(const scenario::Scenario& read) {
+  std::vector<NodeId> all;
+  for (NodeId node = 0; node < read.cluster.nodes; ++node)
+    if (scenario::server_of(read.programs, node).container) all.push_back(node);
+  return all;
+}
+
+const scenario::Container& container_of(const scenario::Scenario& read, NodeId node) {
+  return scenario::server_of(read.programs, node).container.value();
+}
+
+std::string name_of_service(const scenario::Scenario& read, NodeId node) {
+  const scenario::Group* const group = scenario::group_of(read.programs, node);
+  return group != nullptr && !group->name.empty() ? group->name : scenario::name_of_node(node);
 }
 
 std::string without_faults(const scenario::Table& tree) {

@@ -2,9 +2,11 @@
 
 // A description with images, as a tree that Hearsay completes.
 
+#include <functional>
 #include <string>
 #include <vector>
 
+#include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 #include "scenario/tree.hpp"
 
@@ -16,7 +18,23 @@ scenario::Table& table_of_node(scenario::Table& tree, const scenario::Scenario& 
 /// Returns only the cluster and its nodes, as TOML.
 std::string without_faults(const scenario::Table& tree);
 
-/// These sentences tell the user what Hearsay has found out, or has left out.
-using Notices = std::vector<std::string>;
+std::vector<NodeId> nodes_with_images(const scenario::Scenario& read);
+const scenario::Container& container_of(const scenario::Scenario& read, NodeId node);
+std::string name_of_service(const scenario::Scenario& read, NodeId node);
+
+/// It has what a run has shown of each node.
+using Services = std::vector<measure::Programs::Service>;
+
+/// Whether the image of a node has a program.
+using HasProgram = std::function<bool(NodeId node, const std::string& program)>;
+
+/// A description with all that Hearsay has added so far.
+struct Completion {
+  scenario::Table tree;
+  std::vector<std::string> notices =
+      {};  ///< These sentences say what Hearsay has found out, or has left out.
+  std::vector<std::string> caveats = {};  ///< See scenario::Scenario.
+  std::string refusal = {};               ///< It says why the containers cannot run. It is empty if they can.
+};
 
 }  // namespace hearsay::describing

@@ -27,16 +27,21 @@ std::string_view program_called(std::string_view word) {
   return kCommonNames.contains(word) ? kCommonNames.at(word) : word;
 }
 
-std::optional<scenario::Table> asking_of(std::string_view process) {
+std::vector<const KnownServer*> servers_behind(std::string_view process) {
   constexpr std::size_t kOfProcess = 15;
   const std::string_view name = program_called(process);
   const auto* const known =
       std::ranges::find(kKnownServers, name.substr(0, kOfProcess),
                         [](const KnownServer& each) { return each.program.substr(0, kOfProcess); });
-  if (known == kKnownServers.end() || shipped_file(fmt::format("images/{}.toml", known->like)).empty())
-    return {};
-  scenario::Table tree = shipped_tree(known->like);
-  scenario::merge(tree, shipped_tree(fmt::format("images/{}", known->like)));
+  std::vector<const KnownServer*> all;
+  for (const KnownServer& each : kKnownServers)
+    if (known != kKnownServers.end() && each.runs == known->runs) all.push_back(&each);
+  return all;
+}
+
+scenario::Table asking_of(const KnownServer& known) {
+  scenario::Table tree = shipped_tree(known.like);
+  scenario::merge(tree, shipped_tree(fmt::format("images/{}", known.like)));
   scenario::Table& nodes = tree.table_at("nodes");
   const scenario::Table knobs = nodes.table_at("knobs");
   for (const scenario::Member& knob : knobs.members)

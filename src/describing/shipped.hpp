@@ -2,8 +2,8 @@
 #pragma once
 
 #include <array>
-#include <optional>
 #include <string_view>
+#include <vector>
 
 #include "scenario/tree.hpp"
 
@@ -39,8 +39,11 @@ scenario::Table shipped_tree(std::string_view name);
 /// Returns "redis-server" for "redis", and so on. It returns any other word as it is.
 std::string_view program_called(std::string_view word);
 
-/// Returns the description of the known server whose process has this name, as it holds in an image. Its
-/// knobs have become values. The name may be cut to 15 bytes.
-std::optional<scenario::Table> asking_of(std::string_view process);
+/// Returns the known servers that a process with this name may be: Redis may be a cluster or a Sentinel. The
+/// name may be cut to 15 bytes.
+std::vector<const KnownServer*> servers_behind(std::string_view process);
+
+/// Returns the description of a known server as it holds in an image. Its knobs have become values.
+scenario::Table asking_of(const KnownServer& known);
 
 }  // namespace hearsay::describing

@@ -244,6 +244,8 @@ struct Programs {
     std::string program = {};   ///< Its process with sockets was started by this name, cut to 15 bytes.
     std::set<std::uint16_t> tcp = {};
     std::set<std::uint16_t> udp = {};
+    std::map<std::string, std::string> answers =
+        {};  ///< It has the first answer with which each invariant held.
   };
 
   /// What servers did on the network. Stores do not keep it.

@@ -54,6 +54,7 @@ std::string AssertionFile::follow(const std::string& path, Part& part, bool is_o
 }
 
 void AssertionFile::remove() {
+  mkdir(path_.substr(0, path_.rfind('/')).c_str(), ACCESSPERMS);
   unlink(path_.c_str());
   for (std::size_t number = 1; was_seen_ && unlink(numbered(number).c_str()) == 0;) ++number;
   parts_.assign(1, {});

@@ -7,11 +7,12 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "programs/host/image_root.hpp"
 
 namespace hearsay::programs {
 namespace {
 
-std::filesystem::path counters_in(const std::string& folder_of_run) { return folder_of_run + "/.coverage"; }
+using host::counters_in;
 
 /// Returns an empty name for a file that no tool reads. Go wants "covcounters.HASH.NUMBER.NUMBER".
 std::string kept_name_of(const std::filesystem::path& file, std::uint64_t unique) {

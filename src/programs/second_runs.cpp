@@ -163,8 +163,8 @@ const checks::ControlResult& SecondRuns::without(std::span<const history::Excuse
   for (const history::Excuse& excuse : excuses)
     for (const Fate fault : excuse.faults)
       if (fault != kGoesOn) {
-        const bool can_stay =
-            excuse.node && faults::kind_of(scenario_.faults.at(fault - 1U)).without_excuse != nullptr;
+        const bool can_stay = excuse.node && excuse.cause != history::Excuse::Cause::dead_seed &&
+                              faults::kind_of(scenario_.faults.at(fault - 1U)).without_excuse != nullptr;
         (can_stay ? changes.second : changes.first).insert(fault);
       }
   return with(Purpose::without_excuse, changes);

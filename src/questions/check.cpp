@@ -13,6 +13,7 @@
 #include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
 #include "questions/earlier_presets.hpp"
+#include "results/verdict/caveats.hpp"
 #include "results/verdict/change.hpp"
 #include "results/verdict/comparable.hpp"
 #include "results/verdict/doubt.hpp"
@@ -257,6 +258,7 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
                       .told = work.told};
   check.result.judgement = verdict::judge(work.scenario, check.result.outcome);
   check.reasons = check.result.judgement.reasons;
+  std::ranges::move(verdict::caveats_of(work.scenario), std::back_inserter(check.told));
   for (const std::string& line : failing(check.result.judgement)) check.told.push_back(line);
   const verdict::Figures& before = work.before->figures;
   const measure::Outcome& now = check.result.outcome;

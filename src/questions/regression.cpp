@@ -100,7 +100,11 @@ std::string regression_test(const scenario::Scenario& failure, const GuardedBug&
 
   if (failure.programs.command == description->programs.command) test.erase("nodes", "command");
   if (scenario::has_containers(description->programs))
-    test.erase("nodes", "image").erase("nodes", "group").erase("nodes", "secrets");
+    test.erase("nodes", "image")
+        .erase("nodes", "group")
+        .erase("nodes", "secrets")
+        .erase("nodes", "date")
+        .erase("nodes", "build");
   test.erase("", "known").erase("", "search");
   overrule_scenario_of({.rest = *description->written}, test);
   return scenario::to_readable_toml(scenario::difference(test.rest, *description->written));

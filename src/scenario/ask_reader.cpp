@@ -160,6 +160,8 @@ class AskReader {
     if ((is_invariant() || is_effect_ || key_.starts_with("roles.")) && ask_.match.empty() &&
         (ask_.form == Ask::Form::send || ask_.form == Ask::Form::input))
       report(R"(needs "match": only a pattern can tell a good answer to "send" or "stdin" from a bad one)");
+    if (key_ == "login" && (ask_.form != Ask::Form::send || ask_.match.empty() || table_.members.size() != 2))
+      report(R"(must have only "send" and "match"; requests of HTTP log in with "headers")");
     if (key_ != "members") return;
     check_lives();
     if (ask_.match.empty())

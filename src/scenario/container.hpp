@@ -33,6 +33,19 @@ struct Mount {
 /// What a container waits for before its first start.
 enum class Dependency : std::uint8_t { started, healthy, completed };
 
+/// How Docker or Podman builds an image.
+struct ImageBuild {
+  std::string context = {};
+  std::string dockerfile = {};  ///< Its path begins at the context. If it is empty, the engine chooses.
+  std::optional<std::string> text = {};  ///< It takes the place of a Dockerfile.
+  std::vector<std::string> options = {};
+
+  static bool is_remote(std::string_view context) {
+    return context.find("://") != std::string_view::npos || context.starts_with("git@");
+  }
+  friend auto operator<=>(const ImageBuild&, const ImageBuild&) = default;
+};
+
 /// What is left out comes from the image.
 struct Container {
   std::string image = {};
@@ -49,6 +62,8 @@ struct Container {
   std::optional<std::uint32_t> address = {};
   std::vector<Mount> mounts = {};
   std::map<std::string, Dependency> dependencies = {};  ///< The keys are the names of groups.
+  std::optional<ImageBuild> build = {};
+  std::string recognized = {};  ///< A first run has found this known server in it. It may be empty.
 };
 
 /// Returns the number of a signal such as "SIGTERM", "TERM" or "15". It is 0 for any other text.

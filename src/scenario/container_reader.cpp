@@ -46,6 +46,23 @@ Mount read_mount(Node& node, std::vector<Problem>& problems) {
   return mount;
 }
 
+std::optional<ImageBuild> read_build(Fields& container, std::vector<Problem>& problems) {
+  Member* const member = container.take(declared<ContainerKeys>().build);
+  Table* const table = member == nullptr ? nullptr : std::get_if<Table>(&member->node.value);
+  if (member != nullptr && table == nullptr)
+    container.refuse(*member, R"(must be a table, such as { context = "." })");
+  if (table == nullptr) return {};
+  const auto& keys = declared<BuildKeys>();
+  Fields fields(*table, member->node.where, " in \"build\"", problems);
+  ImageBuild build;
+  fields.require(keys.context, build.context);
+  fields.read(keys.dockerfile, build.dockerfile);
+  fields.read(keys.text, build.text);
+  fields.read(keys.args, build.options);
+  fields.finish();
+  return build;
+}
+
 /// Returns whether a group waits for itself, by way of others. `chain` has the groups that wait for this one.
 bool waits_in_a_circle(const Programs& programs, const std::string& name, std::vector<std::string>& chain,
                        std::set<std::string>& sound) {
@@ -149,6 +166,8 @@ std::optional<Container> read_container(Fields& nodes, std::vector<Problem>& pro
   fields.read(keys.job, container.is_job);
   fields.read(keys.first_run, container.needs_first_run);
   fields.read(keys.address, container.address);
+  fields.read(keys.recognized, container.recognized);
+  container.build = read_build(fields, problems);
   read_entries(fields, keys.env, literal_text(), [&](const std::string& name, const std::string& value) {
     container.environment.push_back(name + '=' + value);
   });

@@ -131,19 +131,36 @@ ValueType<std::string> private_path() {
       }};
 }
 
+std::optional<Subnet> subnet_in(std::string_view text) {
+  static const Pattern form(R"(^([\d.]+)/([89]|[12]\d|30)$)");
+  if (!form.is_in(text)) return {};
+  const std::vector<std::string_view> parts = form.groups_in(text).front();
+  in_addr address = {};
+  if (inet_pton(AF_INET, std::string(parts[0]).c_str(), &address) != 1) return {};
+  const std::uint32_t number = ntohl(address.s_addr);
+  const int prefix = std::stoi(std::string(parts[1]));
+  if (const std::uint32_t top = number >> 24; top == 0 || top == 127 || top >= 224) return {};
+  return Subnet{number & ~(~0U >> prefix), prefix};
+}
+
+/// Compose files also use public networks, so the table allows them. No packet leaves the virtual network.
 ValueType<Subnet> private_subnet() {
   const std::string allowed =
-      R"(a private network of IPv4 with a prefix of at most 30 bits, such as "10.0.0.0/24")";
+      R"(a private network of IPv4 with a prefix of at most 30 bits, such as "10.0.0.0/24"; or any network without its first addresses, such as { network = "10.0.0.0/24", skip = 1 })";
   return {allowed, [allowed](const Node& node) -> Reading<Subnet> {
-            static const Pattern form(R"(^([\d.]+)/([89]|[12]\d|30)$)");
-            const Text* const text = node.as<Text>();
-            in_addr address = {};
-            if (text == nullptr || !form.is_in(text->text)) return {{}, mismatch(allowed, node)};
-            const std::vector<std::string_view> parts = form.groups_in(text->text).front();
-            if (inet_pton(AF_INET, std::string(parts[0]).c_str(), &address) != 1)
-              return {{}, mismatch(allowed, node)};
-            const int prefix = std::stoi(std::string(parts[1]));
-            const Subnet subnet = {ntohl(address.s_addr) & ~(~0U >> prefix), prefix};
+            const Table* const table = node.as<Table>();
+            const Text* const text = table == nullptr ? node.as<Text>() : table->find_text("network");
+            const std::optional<Subnet> written = text == nullptr ? std::nullopt : subnet_in(text->text);
+            if (!written) return {{}, mismatch(allowed, node)};
+            Subnet subnet = *written;
+            if (table != nullptr) {
+              const Member* const skip = table->find("skip");
+              const std::int64_t* const count = skip == nullptr ? nullptr : skip->node.as<std::int64_t>();
+              if (table->members.size() != 2 || count == nullptr || *count < 0 || *count >= subnet.capacity())
+                return {{}, mismatch(allowed, node)};
+              subnet.skipped = static_cast<std::uint32_t>(*count);
+              return {subnet, {}};
+            }
             for (const Subnet range :
                  {Subnet{0x0A000000, 8}, {0xAC100000, 12}, {0xC0A80000, 16}, {0x64400000, 10}})
               if (subnet.first >= range.first && subnet.broadcast() <= range.broadcast()) return {subnet, {}};

@@ -19,6 +19,9 @@ ValueType<std::string> private_path();
 
 ValueType<Subnet> private_subnet();
 
+/// Reads a network of IPv4 with a prefix of 8 to 30 bits, whose addresses machines can have.
+std::optional<Subnet> subnet_in(std::string_view text);
+
 /// One value of a type, or a list of 1 to 100 of them.
 ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& type);
 

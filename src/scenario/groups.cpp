@@ -1,6 +1,7 @@
 #include "scenario/groups.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <tuple>
 
 #include "scenario/placeholders.hpp"
@@ -37,6 +38,14 @@ std::vector<const Server*> servers_in(const Programs& programs) {
 
 bool has_jobs(const Programs& programs) {
   return std::ranges::any_of(servers_in(programs), [](const Server* each) { return is_job(*each); });
+}
+
+std::vector<NodeId> targets_among(const Programs& programs, NodeId nodes) {
+  std::vector<NodeId> all(nodes);
+  std::iota(all.begin(), all.end(), NodeId{0});
+  std::vector<NodeId> some = all;
+  std::erase_if(some, [&](NodeId node) { return programs.server && !takes_part(server_of(programs, node)); });
+  return some.size() < 2 ? all : some;
 }
 
 bool has_fixed_addresses(const Programs& programs) {

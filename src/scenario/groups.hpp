@@ -29,6 +29,10 @@ inline bool has_containers(const Programs& programs) { return programs.server &&
 
 bool has_jobs(const Programs& programs);
 
+/// Returns those of the first `nodes` nodes at which faults aim: all but the side services. If fewer than two
+/// are left, it returns all.
+std::vector<NodeId> targets_among(const Programs& programs, NodeId nodes);
+
 /// Whether no node can get a new address: they share one, or one of them has a fixed one.
 bool has_fixed_addresses(const Programs& programs);
 

@@ -81,6 +81,7 @@ struct Programs {
   std::string coverage = {};  ///< This folder collects the counters of coverage, unless it is empty.
 
   // Of servers as they are deployed.
+  bool builds_images = true;
   bool groups_differ = false;            ///< in more than their commands. Then their nodes are fixed
   std::optional<Server> ungrouped = {};  ///< if they do: the server of all other nodes
   std::optional<Subnet> subnet = {};

@@ -131,6 +131,7 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
   for (const Parameter& key : known.keys_of_checks) read_parameter(key, members, fields, programs.checks);
   fields.read(keys.start_within, programs.start_within);
   fields.read(keys.hangs_after, programs.hangs_after);
+  fields.read(keys.build, programs.builds_images);
   fields.take(keys.secrets);  // `reveal_secrets` has read it.
   fields.read(keys.absent, programs.absent);
   fields.read(keys.expires, programs.expires);

@@ -17,6 +17,7 @@
 #include "scenario/groups.hpp"
 #include "scenario/included.hpp"
 #include "scenario/load.hpp"
+#include "scenario/mount_date.hpp"
 #include "scenario/network_reader.hpp"
 #include "scenario/phase.hpp"
 #include "scenario/programs_reader.hpp"
@@ -42,6 +43,7 @@ class ScenarioReader {
         top_(tree, {file}, "", problems),
         has_servers_(describes_server(tree)) {
     reveal_secrets(tree);
+    resolve_date(tree);
     scenario_.file = file;
     scenario_.name = default_name(file);
   }
@@ -252,11 +254,11 @@ void drop_unused_values(Table& tree, const std::string& file, const Known& known
 }
 
 /// Only [nodes] and [cluster] must be right for this, since the rest may need what it adds.
-void complete_images(Table& tree, const std::string& file, const Known& known) {
+std::vector<std::string> complete_images(Table& tree, const std::string& file, const Known& known) {
   const Member* const nodes = tree.find("nodes");
   if (known.complete_images == nullptr || nodes == nullptr || nodes->node.as<Table>() == nullptr ||
       !has_images(*nodes->node.as<Table>()))
-    return;
+    return {};
   Table part;
   for (const char* const key : {"cluster", "nodes", "expect"})
     if (const Member* const member = tree.find(key)) part.put(*member);
@@ -266,15 +268,17 @@ void complete_images(Table& tree, const std::string& file, const Known& known) {
   problems.clear();
   ScenarioReader(part, file, known, problems).read();
   if (!problems.empty()) throw InputError(std::move(problems));
-  known.complete_images(tree, with_expectations);
+  return known.complete_images(tree, with_expectations);
 }
 
 Scenario read_tree(Table tree, const std::string& file, const Known& known,
                    const std::vector<std::string>& settings) {
   std::vector<Problem> problems;
   apply(settings, tree, known, problems);
-  if (problems.empty()) complete_images(tree, file, known);
+  std::vector<std::string> caveats;
+  if (problems.empty()) caveats = complete_images(tree, file, known);
   Scenario scenario = ScenarioReader(tree, file, known, problems).read();
+  scenario.caveats = std::move(caveats);
   if (!problems.empty()) throw InputError(std::move(problems));
   scenario.written = std::make_shared<const Table>(std::move(tree));
   return scenario;

@@ -42,8 +42,9 @@ struct Known {
   /// With `needs_program`, throws CannotRun if the server is not installed.
   std::optional<std::string> (*describe_server)(const std::string& program, bool needs_program) = nullptr;
 
-  /// Adds to a description what only its images can tell. `read` is what it says so far.
-  void (*complete_images)(Table& tree, const Scenario& read) = nullptr;
+  /// Adds to a description what only its images can tell. `read` is what it says so far. It returns
+  /// Scenario::caveats.
+  std::vector<std::string> (*complete_images)(Table& tree, const Scenario& read) = nullptr;
 
   /// Tells the user what in a compose file has no effect.
   void (*tell)(const std::string& sentence) = nullptr;

@@ -273,6 +273,8 @@ struct Scenario {
   std::vector<Fault> faults;
   std::vector<Expectation> expectations;
   std::shared_ptr<const Table> written = {};  ///< all files and settings, merged into one tree
+  std::vector<std::string> caveats =
+      {};  ///< These sentences belong beside the verdict, such as that an image may be old.
   Search search = {};
 };
 

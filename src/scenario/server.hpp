@@ -56,6 +56,8 @@ struct Ask {
   std::string until = {};  ///< a pattern for the last line of an answer that has no other end
   std::string role = {};   ///< of an action: its node must have this role
 
+  bool asks_each_key = false;  ///< The `read` of a map has {key}, so it is one request for each key.
+
   // These belong to actions and invariants.
   /// An action and its effect must succeed in this time. An invariant must hold so long after the faults.
   /// With 0, there is no bound.
@@ -96,6 +98,7 @@ struct Server {
   std::optional<Ask> join = {};      ///< brings a new node in; nothing: its `setup` does
   std::optional<Ask> leave = {};     ///< asks a node to go; nothing: SIGTERM does
   std::optional<Ask> identity = {};  ///< Its `match` finds the name that a node has made up for itself.
+  std::optional<Ask> login = {};     ///< Each request with "send" begins with this one.
   std::map<std::string, std::string> headers = {};  ///< Each request of HTTP has these, besides its own.
   Asks actions = {};                                ///< of an operator; also kRemove
   Asks roles =
@@ -122,7 +125,7 @@ struct SingleAsk {
   std::string_view key;
   std::optional<Ask> Server::*ask;
 };
-inline constexpr std::array<SingleAsk, 10> kSingleAsks = {{{"ready", &Server::ready},
+inline constexpr std::array<SingleAsk, 11> kSingleAsks = {{{"ready", &Server::ready},
                                                            {"setup", &Server::setup},
                                                            {"write", &Server::write},
                                                            {"delete", &Server::erase},
@@ -131,7 +134,8 @@ inline constexpr std::array<SingleAsk, 10> kSingleAsks = {{{"ready", &Server::re
                                                            {"members", &Server::members},
                                                            {"join", &Server::join},
                                                            {"leave", &Server::leave},
-                                                           {"identity", &Server::identity}}};
+                                                           {"identity", &Server::identity},
+                                                           {"login", &Server::login}}};
 
 inline bool is_at_or_below(std::string_view path, std::string_view folder) {
   return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
@@ -145,6 +149,15 @@ inline bool is_private(const Server& server, std::string_view path) {
 
 inline bool is_job(const Server& server) {
   return server.container && server.container->is_job.value_or(false);
+}
+
+inline bool is_recognized(const Server& server) {
+  return server.container && !server.container->recognized.empty();
+}
+
+/// Whether it belongs to the cluster under test, and is no side service such as Grafana.
+inline bool takes_part(const Server& server) {
+  return server.is_member || server.read || server.write || server.agree || is_recognized(server);
 }
 
 /// Whether there is something to judge without versions. A container is judged even without any request.

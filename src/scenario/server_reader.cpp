@@ -123,7 +123,15 @@ Server read_server(Fields& nodes, bool is_group, bool has_image, std::vector<Pro
 
   server.container = read_container(nodes, problems);
   if (server.container) drop_disabled_healthcheck(nodes);
-  for (const auto& [key, ask] : kSingleAsks) server.*ask = read_ask(key, nodes, problems);
+  const auto is_off = [&](const DeclaredKey& key) {
+    const Member* const member = nodes.take(key);
+    return member != nullptr && member->node.as<bool>() != nullptr && !*member->node.as<bool>();
+  };
+  server.refuses_writes = is_off(keys.write);
+  server.refuses_reads = is_off(keys.read);
+  for (const auto& [key, ask] : kSingleAsks)
+    if (!(key == "write" && server.refuses_writes) && !(key == "read" && server.refuses_reads))
+      server.*ask = read_ask(key, nodes, problems);
   read_shared_headers(nodes, server);
   read_operations(nodes, server, problems);
   read_deployment(nodes, server);
@@ -164,15 +172,23 @@ void read_map(Server& server, bool is_map, const Values& values, std::vector<Pro
         {server.erase->where, "\"delete\" in [nodes] needs the placeholder {key}, and so does \"write\""});
   if (server.write && has_key(server.write, values) != is_map)
     problems.push_back({server.write->where, "either each \"write\" has the placeholder {key}, or none"});
+  if (server.read && !is_map && has_key(server.read, values) && server.read->form == Ask::Form::http &&
+      server.read->body.empty())
+    problems.push_back({server.read->where, R"("read" in [nodes] has {key}, so "write" needs it, too)"});
   if (!is_map || !server.read || !problems.empty()) return;
   Ask& read = *server.read;
+  // A script that lists keys and versions may have its own {key}, as in a string of Python.
+  read.asks_each_key =
+      has_key(server.read, values) && (read.form != Ask::Form::run || Pattern(read.match).groups() < 2);
+  const bool is_plain = read.match == R"((\d+))" || (read.asks_each_key && read.takes_any_number);
+  if (is_plain) read.match = R"(\d+"?\s*[:=]|(\d+))";  // The 3 of "k3": 17 is no version.
   const int groups = Pattern(read.match).groups();
   read.has_keys = groups == 2;
   if (read.every == 0)
     problems.push_back({read.where,
                         "\"read\" in [nodes] needs \"every\", such as \"1s\": {key} in \"write\" makes a "
                         "map, and only a whole answer shows what a node no longer serves"});
-  else if (read.takes_any_number || groups < 1 || groups > 2)
+  else if ((read.takes_any_number && !is_plain) || groups < 1 || groups > 2)
     problems.push_back(
         {read.where,
          R"("read" in [nodes] needs a "match" with a group for the version, or with one for the key and one for the version, such as 'k(\d+)=(\d+)': {key} in "write" makes a map)"});

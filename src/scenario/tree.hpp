@@ -66,6 +66,7 @@ struct Date {
   std::string text = {};  ///< as TOML
   std::optional<std::int64_t> seconds =
       {};  ///< since 1970, in UTC unless it has an offset; nothing: it is only a time of day
+  bool follows_mounts = false;  ///< See mount_date.hpp.
 };
 
 struct Node {

@@ -79,9 +79,7 @@ class DeepDrawing {
                : draw.any_time("gap", burst_.longest / 64, burst_.longest / 2);
   }
 
-  NodeId any_node(const Draw& draw) const {
-    return static_cast<NodeId>(draw.number("node", 0, sketch_.members - 1));
-  }
+  NodeId any_node(const Draw& draw) const { return sketch_.any_node(draw, "node"); }
   NodeId other_than(NodeId node) const { return node == burst_.focus ? burst_.peer : burst_.focus; }
   NodeId node(const Draw& draw) const {
     const std::uint64_t which =
@@ -214,7 +212,7 @@ class DeepDrawing {
   void draw_work(const Draw& draw) {
     const Duration at =
         sketch_.test.steps_end() + draw.any_time("at", burst_.longest / 32, burst_.longest / 4);
-    std::vector<NodeId> workers = draw.shuffled(sketch_.members);
+    std::vector<NodeId> workers = sketch_.shuffled(draw);
     workers.resize(std::min<std::size_t>(odds().workers.drawn(draw, "workers"), workers.size()));
     for (const NodeId worker : workers) {
       const Draw own = draw.of(std::to_string(worker));

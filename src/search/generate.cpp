@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <optional>
 #include <set>
-#include <span>
 #include <utility>
 
 #include "base/units.hpp"
 #include "search/deaths.hpp"
 #include "search/deep_burst.hpp"
+#include "search/load.hpp"
 #include "search/pairs.hpp"
 #include "search/sketch.hpp"
 
@@ -56,7 +56,7 @@ class Generator {
     else if (shape_.steps != Steps::none)
       draw_rounds_of_chains();
     if (Chance{menu_.writes_one_in}.comes(draw_, "has writes"))
-      shape_.load == Load::steady || menu_.program.programs.server ? draw_steady_load() : draw_load();
+      draw_load(sketch_, turn_, draw_, end_, chains_);
     draw_step_at_rest();
     if (number_of_run(test_.seed) < odds().gentle_runs) std::erase_if(test_.steps, crashes_many_programs);
     std::ranges::stable_sort(test_.steps, {}, &Step::at);
@@ -65,7 +65,6 @@ class Generator {
 
  private:
   using Steps = Shape::Steps;
-  using Load = Shape::Load;
 
   /// Some ways of the menu, in an order that stays for the whole search.
   Ways ways(auto is_wanted, bool is_weighted = true) const {
@@ -108,7 +107,7 @@ class Generator {
       begin = end_ + kAroundBurst;
       if (members_ < test_.nodes) draw_chain(own.of("join"), *ways(joins).front(), members_++, begin);
       const std::vector<NodeId> order =
-          (odds().keeps_focus.comes(draw_, "keeps its focus") ? draw_ : own).shuffled(members_);
+          sketch_.shuffled(odds().keeps_focus.comes(draw_, "keeps its focus") ? draw_ : own);
       focus = order.front();
       draw_deep_burst(sketch_,
                       {.kinds = odds().keeps_kinds.comes(draw_, "keeps its kinds") ? draw_ : own,
@@ -156,7 +155,7 @@ class Generator {
     const Ways all = placed(Place::at_rest);
     const Draw draw = draw_.of("at rest");
     if (all.empty() || !odds().step_at_rest.comes(draw, "comes")) return;
-    const auto focus = static_cast<NodeId>(draw.number("focus", 0, members_ - 1));
+    const NodeId focus = sketch_.any_node(draw, "focus");
     for (std::uint64_t i = 0; i < odds().steps_at_rest.drawn(draw, "steps"); ++i) {
       const Draw own = i == 0 ? draw : draw.of(std::to_string(i));
       Step step = any_of(all, own, "way")->step(own, sketch_.stage(focus, 0), 0);
@@ -182,7 +181,7 @@ class Generator {
     test_.nodes = menu_.nodes.value_or(shape_.nodes.drawn(draw_, "nodes"));
     test_.versions = menu_.writes_one_in == 0 ? 0 : shape_.writes.drawn(draw_, "writes");
     test_.interval = length / static_cast<Duration>(std::max<std::uint64_t>(test_.versions, 1));
-    const auto focus = static_cast<NodeId>(draw_.number("focus", 0, test_.nodes - 1));
+    const NodeId focus = any_of(scenario::targets_among(menu_.program.programs, test_.nodes), draw_, "focus");
     sketch_.add(way.step(draw_, sketch_.stage(focus, length), scale_.turn / 10));
     if (!menu_.program.programs.server) test_.set("clients", "reads", std::int64_t{0});
     return std::move(test_);
@@ -232,7 +231,7 @@ class Generator {
       const Way& lead = *leads[next_lead_++ % leads.size()];
       if (lead.kind->takes_down != nullptr && scale_.quick_kills.comes(own, "dense"))
         longest_ = scale_.turn / 2;
-      draw_chain(own, lead, static_cast<NodeId>(own.number("focus", 0, members_ - 1)), begin);
+      draw_chain(own, lead, sketch_.any_node(own, "focus"), begin);
     }
     if (rounds_left == 0 && shape_.ending.comes(draw, "has ending")) draw_ending(draw, begin);
     end_ = test_.steps_end() + scale_.pause_after;
@@ -326,8 +325,7 @@ class Generator {
                                   ? own.any_time("length", longest_)
                                   : own.time("length", longest_ / 2, longest_);
       const bool strays = i != place && !joins(&lead) && odds().other_node.comes(own, "strays");
-      const faults::Stage here =
-          sketch_.stage(strays ? static_cast<NodeId>(own.number("node", 0, members_ - 1)) : focus, length);
+      const faults::Stage here = sketch_.stage(strays ? sketch_.any_node(own, "node") : focus, length);
       sketch_.add(Sketch::narrowed(way, own, here, at));
       if (i == place) lead_at = at;
       const Duration soon = own.time("soon", kMillisecond, sketch_.exchange);
@@ -341,59 +339,6 @@ class Generator {
                   : own.time("during", kMillisecond, length / 2 + kMillisecond);
     }
     return lead_at;
-  }
-
-  void draw_steady_load() {
-    const Duration writing = end_ + scale_.turn;
-    const auto wanted =
-        static_cast<Duration>(draw_.number("writes", turn_.lap->writes / 2, turn_.lap->writes));
-    test_.interval =
-        std::clamp(writing / wanted / kMillisecond * kMillisecond, 100 * kMillisecond, 3 * kSecond);
-    test_.versions = static_cast<std::uint64_t>(writing / test_.interval);
-    aim_at_writes();
-  }
-
-  void draw_load() {
-    if (shape_.steps == Steps::none)
-      end_ = draw_.time("length", turn_.lap->fault / 24,
-                        turn_.lap->fault / (shape_.load == Load::many ? scale_.short_part : 1));
-    test_.versions = shape_.load == Load::many
-                         ? draw_.number("writes", turn_.lap->writes / 2, turn_.lap->writes)
-                         : draw_.number("writes", 4 * std::min<std::uint64_t>(test_.nodes, 5), 40);
-    const Duration interval = end_ / 100 * static_cast<Duration>(draw_.number("writing", 60, 130)) /
-                              static_cast<Duration>(test_.versions);
-    test_.interval = interval < kMillisecond ? interval : interval / kMillisecond * kMillisecond;
-    std::uint64_t clients = test_.nodes * draw_.number("clients", 1, 4);
-    if (shape_.load == Load::at_once) {
-      clients = test_.versions =
-          draw_.number("burst", scale_.laps.back().writes / 2, scale_.laps.back().writes);
-      test_.interval = 0;
-    }
-    test_.clients = static_cast<std::uint32_t>(clients);
-    test_.set("clients", "reads",
-              odds().no_reads.comes(draw_, "no reads")
-                  ? 0
-                  : std::min<std::int64_t>(static_cast<std::int64_t>(test_.versions), 100));
-    if (shape_.steps == Steps::none ||
-        (turn_.lap >= &scale_.laps.at(3) && odds().long_quiet.comes(draw_, "waits")))
-      test_.quiet = draw_.time("quiet", turn_.lap->quiet / 2, turn_.lap->quiet) / kSecond * kSecond;
-    aim_at_writes();
-  }
-
-  /// Moves some chains, so that each begins just before a write, or while one spreads.
-  void aim_at_writes() {
-    chains_.push_back(test_.steps.size());
-    for (std::size_t i = 0; i + 1 < chains_.size(); ++i) {
-      const Draw own = draw_.of(fmt::format("aim {}", i));
-      const Duration at = test_.steps[chains_[i]].at();
-      if (test_.interval > 0 && !odds().aims_at_write.comes(own, "aims")) continue;
-      const Duration write = test_.interval == 0 ? 0 : (at / test_.interval + 1) * test_.interval;
-      const Duration aimed = std::max<Duration>(
-          write + (odds().before_write.comes(own, "before") ? -1 : own.any_time("after", 200 * kMillisecond)),
-          0);
-      for (Step& step : std::span(test_.steps).subspan(chains_[i], chains_[i + 1] - chains_[i]))
-        if (step.effect != scenario::Effect::settles) step.set_at(step.at() + aimed - at);
-    }
   }
 
   const Menu& menu_;

@@ -52,7 +52,7 @@ Duration detection_of(const Menu& menu) {
 
 class PairDrawing {
  public:
-  PairDrawing(Sketch& sketch, const Draw& draw) : sketch_(sketch), order_(draw.shuffled(sketch.members)) {}
+  PairDrawing(Sketch& sketch, const Draw& draw) : sketch_(sketch), order_(sketch.shuffled(draw)) {}
 
   NodeId focus() const { return order_.front(); }
 

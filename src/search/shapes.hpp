@@ -126,6 +126,7 @@ struct Odds {
   std::uint64_t gentle_runs = 6;  ///< the first ones have no step that crashes many programs
   std::vector<DurationModel> latencies;
 
+  Chance side_services = {4};      ///< The steps of a run also aim at nodes that are no members.
   Chance step_at_rest = {2};       ///< a run ends with an action whose time is judged
   Between steps_at_rest = {1, 4};  ///< So many follow each other, if they need less calm than usual.
 

@@ -4,10 +4,25 @@
 
 #include <utility>
 
+#include "scenario/groups.hpp"
+
 namespace hearsay::search {
 
 faults::Stage Sketch::stage(NodeId focus, Duration length) const {
   return {menu.program.programs, test.nodes, focus, length, menu.is_durable, {}, test.seed};
+}
+
+std::vector<NodeId> Sketch::targets() const {
+  static const scenario::Programs kAllAlike;
+  const bool has_all = odds().side_services.comes(faults::Draw(Key(test.seed, "targets")), "all");
+  return scenario::targets_among(has_all ? kAllAlike : menu.program.programs, members);
+}
+
+std::vector<NodeId> Sketch::shuffled(const faults::Draw& draw) const {
+  const std::vector<NodeId> all = targets();
+  std::vector<NodeId> order = draw.shuffled(static_cast<NodeId>(all.size()));
+  for (NodeId& node : order) node = all[node];
+  return order;
 }
 
 Step Sketch::narrowed(const Way& way, const faults::Draw& draw, const faults::Stage& stage, Duration at) {

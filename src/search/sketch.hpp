@@ -27,6 +27,13 @@ struct Sketch {
 
   faults::Stage stage(NodeId focus, Duration length) const;
 
+  /// Returns the nodes that have joined, in a random order. Most runs leave out the side services.
+  std::vector<NodeId> shuffled(const faults::Draw& draw) const;
+  NodeId any_node(const faults::Draw& draw, std::string_view name) const {
+    return any_of(targets(), draw, name);
+  }
+  std::vector<NodeId> targets() const;
+
   /// A step of this way. A fault on messages may hit only one node, one link, one protocol or one port.
   static Step narrowed(const Way& way, const faults::Draw& draw, const faults::Stage& stage, Duration at);
 

@@ -42,9 +42,9 @@ class Images : public WithServers {
   Ended run(const std::string& file, const std::vector<std::string>& more = {}) const {
     std::vector<std::string> words = {"run", file, "--repeat=1", "--set=nodes.logs=logs"};
     words.insert(words.end(), more.begin(), more.end());
-    return hearsay(
-        words, {.environment = {"XDG_CACHE_HOME=" + folder_.path("cache"), "COLUMNS=1000", "OF_CALLER=seen"},
-                .folder = folder_.path("")});
+    return hearsay(words, {.environment = {"XDG_CACHE_HOME=" + folder_.path("cache"), "COLUMNS=1000",
+                                           "OF_CALLER=seen", "PATH=" + folder_.path("")},
+                           .folder = folder_.path("")});
   }
 
   Ended run_with(const std::string& keys, const std::vector<std::string>& more = {}) const {
@@ -102,6 +102,67 @@ TEST_F(Images, TryGivesAVerdictWithoutAnyRequest) {
       hearsay({"try", "--only", "rolling restart", "compose.yaml"},
               {.environment = {"XDG_CACHE_HOME=" + folder_.path("cache")}, .folder = folder_.path("")});
   EXPECT_EQ(ended.exit_code, 0) << ended.out;
+}
+
+TEST_F(Images, AnEngineBuildsEachTime_AndAnImageThatMayBeOldGetsACaveat) {
+  make_image();
+  write_compose("", "    build: { context: ., args: [MODE=fast] }\n");
+  std::string compose = "name: shop\n" + text_of(folder_.path("compose.yaml"));
+  folder_.write("compose.yaml", compose.replace(compose.find("image: box.tar"), 14, "init: false"));
+  folder_.write("Dockerfile", "");
+  std::filesystem::permissions(folder_.write("docker", R"(#!/bin/sh
+echo "$*" >>calls
+case $1 in
+  build) test ! -s Dockerfile ;;
+  image) echo the-id ;;
+  save) test "$4" = the-id && /bin/cp box.tar "$3" ;;
+esac
+)"),
+                               std::filesystem::perms::owner_all);
+  const auto caveats_of = [](const Ended& ended) {
+    return nlohmann::json::parse(ended.out)["caveats"].dump();
+  };
+  EXPECT_THAT(caveats_of(run_with("", {"--json=-", "--keep=kept"})), Not(HasSubstr("shop-n1")));
+  EXPECT_THAT(text_of(folder_.path("calls")),
+              AllOf(HasSubstr("build --tag shop-n2"), HasSubstr("--build-arg=MODE=fast")));
+
+  folder_.write("calls", "");
+  folder_.write("Dockerfile", "broken");
+  EXPECT_EQ(run_with("").exit_code, 69);
+  EXPECT_THAT(caveats_of(run_with("nodes.build = false", {"--json=-"})), HasSubstr("shop-n1"));
+  EXPECT_THAT(caveats_of(run("kept/scenario.toml", {"--json=-"})), HasSubstr("shop-n1"));
+  EXPECT_THAT(text_of(folder_.path("calls")), Not(HasSubstr("save")));
+}
+
+TEST_F(Images, AContainerFindsNoVolumeBelowTmp_AndADamagedCacheHeals) {
+  make_image();
+  write_compose("echo found $(find /tmp /data -name kept).");
+  for (int time = 0; time < 2; ++time) {
+    EXPECT_EQ(run_with("").exit_code, 0);
+    EXPECT_THAT(log_of(1), HasSubstr("found /data/kept.\n"));
+    for (const auto& image : std::filesystem::directory_iterator(folder_.path("cache/hearsay/images")))
+      if (image.is_directory()) std::filesystem::remove(image.path() / "root/data/kept");
+  }
+}
+
+TEST_F(Images, ANodeWhoseOnlySeedIsDeadWarns) {
+  make_image();
+  write_compose("test $(hostname) = $1 || { sleep 1; nc $1 80 </dev/null; } || exit 3",
+                "    command: n1\n    restart: on-failure\n");
+  const Ended ended = run_with(fault("death", "kill", "nodes = 0\nat = '1s'") +
+                                   fault("down", "kill", "nodes = 1\nat = '2s'\nrestart_after = '1s'"),
+                               {"--set=clients.quiet=1m"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.out;
+  EXPECT_THAT(ended.out, HasSubstr("its only seed"));
+}
+
+TEST_F(Images, ADeadSeedExcusesNoNodeThatWouldExitAnyway) {
+  make_image();
+  write_compose("mkdir /data/lock || exit 3", "    command: n1\n");
+  EXPECT_EQ(run_with(fault("death", "kill", "nodes = 0\nat = '1s'") +
+                     fault("down", "kill", "nodes = 1\nat = '2s'\nrestart_after = '1s'\nstate = 'keep'"))
+                .exit_code,
+            1);
 }
 
 TEST_F(Images, OnlyProcessOneGetsTheStopSignal) {

@@ -150,7 +150,7 @@ const Arrows& designed_arrows() {
       {"history", {"base", "scenario", "measure"}},
       {"workload", {"history"}},
       {"checks", {"history", "workload"}},
-      {"images", {"host"}},
+      {"images", {"host", "scenario"}},
       {"programs", {"host", "images", "checks", "faults", "engine"}},
       {"drafting", {"programs"}},
       {"theory", {"base", "scenario"}},

@@ -39,6 +39,12 @@ TEST_F(MemberLines, TakeTheEventsAndNotTheAttempts) {
   EXPECT_EQ(patterns(), R"(joined: (\S+) / failed: (\S+))");
 }
 
+TEST_F(MemberLines, TakeNoErrorMessageForADeath) {
+  for (const When when : {When::before, When::after}) log(when, "member joined: n{}");
+  log(When::down, "failed to send to n{} (connection refused)");
+  EXPECT_EQ(patterns(), "none");
+}
+
 TEST_F(MemberLines, AddTheLineOfANodeThatComesBack) {
   log(When::before, "[new n{}]");
   log(When::down, "n{} is gone");

@@ -28,7 +28,7 @@ TEST(JsonReport, HasTheKeysOfTheSchemaInTheirOrder) {
                           "interrupted", "unit", "interval", "versions", "commit_rate", "commit_latency_ms",
                           "coverage", "messages", "measured_loss", "dropping_faults", "faults",
                           "expectations", "verdict", "trace_digest", "learned_digest", "lag_ms", "served",
-                          "programs", "reasons", "bugs", "lost_versions", "unchecked"));
+                          "programs", "reasons", "bugs", "lost_versions", "unchecked", "caveats"));
   EXPECT_THAT(keys(json["versions"]),
               ElementsAre("published", "committed", "lost", "never_entered", "open", "overtaken", "foreign"));
   EXPECT_THAT(keys(json["commit_rate"]), ElementsAre("value", "low", "high", "confidence"));

@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include "scenario/compose/project.hpp"
 #include "scenario/compose/variables.hpp"
 #include "scenario/compose/yaml.hpp"
 
@@ -40,6 +41,15 @@ TEST(Compose, AFileOfVariablesHasQuotesAndComments) {
 
 TEST(Compose, ACommandIsSplitWithoutAShell) {
   EXPECT_THAT(words_of(R"(sh  -c "a; b" c\ d '' $X)", {}), ElementsAre("sh", "-c", "a; b", "c d", "", "$X"));
+}
+
+TEST(Compose, ABracketOrAQuoteMayCloseBelowItsKey_AndTheProjectHasItsVariable) {
+  const Project project(
+      "name: shop\nservices:\n  a:\n    command: [\n      $COMPOSE_PROJECT_NAME\n    ]\n    user: \"x\n    "
+      "\"\n",
+      "none/it.yaml", {});
+  EXPECT_EQ(project["services"]["a"]["command"].items.at(0).text, "shop");
+  EXPECT_EQ(project["services"]["a"]["user"].text, "x ");
 }
 
 TEST(Compose, OwnKeysWinOverMergedOnes) {

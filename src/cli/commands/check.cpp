@@ -34,6 +34,7 @@
 #include "runner/local.hpp"
 #include "runner/worlds.hpp"
 #include "scenario/keys.hpp"
+#include "scenario/mount_date.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -95,7 +96,8 @@ std::vector<Comparison> work_of(const std::vector<std::string>& paths, const Ove
     questions::Keys keys = scenario.files.empty()
                                ? scenario::keys_of(*scenario.written)
                                : scenario::keys_of(scenario.file, known_with_servers(), overrides.settings());
-    for (const auto& [key, usual] : scenario::keys_of(*scenario.written))  // "KILL" is "kill"
+    for (const auto& [key, usual] :
+         scenario::keys_of(scenario::without_date_of_mounts(*scenario.written)))  // "KILL" is "kill"
       if (keys.contains(key)) keys[key] = usual;
     if (overrides.loss) keys[kLossKey] = *overrides.loss;
     std::erase_if(keys, [](const auto& key) { return kNoKeys.contains(key.first); });

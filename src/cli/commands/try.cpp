@@ -25,6 +25,7 @@
 #include "questions/try/try.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
+#include "scenario/mount_date.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -90,7 +91,8 @@ int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inpu
 
 /// Returns a checksum of all that decides what a run can show. Entries of [[known]] change no run.
 std::string conditions_of(const questions::Subject& subject, const TryOptions& options) {
-  scenario::Table keys = subject.file.written ? *subject.file.written : scenario::Table();
+  scenario::Table keys =
+      subject.file.written ? scenario::without_date_of_mounts(*subject.file.written) : scenario::Table();
   keys.erase("known");
   std::string command;
   std::istringstream words(tried_command(options.command));
@@ -118,7 +120,9 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
                                    options.only};
   const std::vector commands = {command, subject.command, subject.from};
   const std::string description =
-      subject.file.written ? scenario::to_toml(*subject.file.written) + subject.from : "";
+      subject.file.written
+          ? scenario::to_toml(scenario::without_date_of_mounts(*subject.file.written)) + subject.from
+          : "";
   const std::uint32_t count = shards.shard      ? shards.shard->count
                               : shards.on_slurm ? shards.tasks.value_or(kUsualTasksOfSearch)
                                                 : 1;

@@ -8,6 +8,7 @@
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "describing/completion.hpp"
+#include "describing/image_choice.hpp"
 #include "programs/host/guard.hpp"
 #include "results/report/table.hpp"
 #include "runner/local.hpp"
@@ -15,17 +16,20 @@
 
 namespace hearsay::cli {
 
-void complete_images(scenario::Table& tree, const scenario::Scenario& read) {
+std::vector<std::string> complete_images(scenario::Table& tree, const scenario::Scenario& read) {
   host::be_guarded();
   note_secrets(read);
   static std::map<std::string, describing::Completion> completed;
   const std::string key = scenario::to_toml(tree);
   if (runner::LocalRunner runner(1); !completed.contains(key))
-    completed.emplace(key, describing::complete(runner, tree, read));
+    completed.emplace(key, describing::complete(runner, describing::with_images(tree, read), read,
+                                                describing::programs_of_images(read)));
   const describing::Completion& completion = completed.at(key);
   for (const std::string& notice : completion.notices) tell_once(notice);
+  for (const std::string& caveat : completion.caveats) tell_once(caveat);
   if (!completion.refusal.empty()) throw CannotRun(completion.refusal);
   tree = completion.tree;
+  return completion.caveats;
 }
 
 void tell_once(const std::string& sentence) {

@@ -8,8 +8,8 @@
 
 namespace hearsay::cli {
 
-/// `read` is what the tree says now. Throws CannotRun.
-void complete_images(scenario::Table& tree, const scenario::Scenario& read);
+/// `read` is what the tree says now. Returns the caveats. Throws CannotRun.
+std::vector<std::string> complete_images(scenario::Table& tree, const scenario::Scenario& read);
 
 /// Prints a sentence to standard error, unless it was printed before.
 void tell_once(const std::string& sentence);

@@ -13,6 +13,7 @@
 #include "cli/output/program_file.hpp"
 #include "describing/shipped.hpp"
 #include "runner/load.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/written.hpp"
 
@@ -80,6 +81,9 @@ std::optional<std::string> known_description(const std::string& command, bool ne
 }
 
 bool is_known_server(const scenario::Programs& programs) {
+  if (std::ranges::any_of(scenario::servers_in(programs),
+                          [](const scenario::Server* each) { return scenario::is_recognized(*each); }))
+    return true;
   const scenario::Server own = programs.server.value_or(scenario::Server());
   const std::string program = std::filesystem::path(program_in(programs.command).program).filename();
   return own.write && own.read && std::ranges::any_of(kKnownServers, [&](const KnownServer& known) {

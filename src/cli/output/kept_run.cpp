@@ -24,6 +24,7 @@
 #include "cli/output/secrets.hpp"
 #include "measure/journal.hpp"
 #include "programs/checks/signature.hpp"
+#include "programs/images/image.hpp"
 #include "questions/bug_report.hpp"
 #include "results/report/journal.hpp"
 #include "results/report/masking.hpp"
@@ -154,6 +155,7 @@ measure::Effort keep_run(const std::string& folder, const std::string& toml, con
   if (std::string report = report_of_run(result, *recorded.outcome, told, shrinking, effort); !report.empty())
     files["report.md"] = std::move(report);
   files[kScenarioFile] = toml;
+  images::pin_used_images();
   if (!shrinking.original.empty()) files[std::string(kScenarioFile) + kEndingOfOriginal] = shrinking.original;
   if (!told.signature.empty())
     files[signature_file_of(kScenarioFile)] =
@@ -205,6 +207,7 @@ void TrialOutputs::keep_scenario(record::Example& failure,
   fill_own_folder(
       path, {{kScenarioFile, scenario_with_story(failure)}, {kEnvironmentFile, digest_of_environment()}},
       is_first ? Subfolders::replace : Subfolders::keep);
+  images::pin_used_images();
   failure.folder = path;
   failure.repeat = command_to_run(path + '/' + kScenarioFile);
 } catch (const CannotRun& error) {

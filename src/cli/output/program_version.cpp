@@ -109,7 +109,11 @@ std::vector<std::string> commands_of_node(const scenario::Scenario& scenario, No
 }  // namespace
 
 std::string name_and_version(const scenario::Scenario& scenario, const std::string& command) {
-  if (const std::string image = image_in_words(scenario, 0); !image.empty()) return image;
+  if (const std::string image = image_in_words(
+          scenario,
+          scenario::targets_among(scenario.programs, std::max<NodeId>(scenario.cluster.nodes, 1)).front());
+      !image.empty())
+    return image;
   const NamedFile program = started_on(scenario, 0, command).program;
   const std::string version = version_in(program.path);
   return version.empty() ? "" : fmt::format("{} ({})", program.name, version);

@@ -19,6 +19,7 @@
 #include "cli/shards/search_parts.hpp"
 #include "cli/try/described.hpp"
 #include "faults/kinds.hpp"
+#include "programs/images/image.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/suite.hpp"
 #include "results/report/table.hpp"
@@ -230,6 +231,10 @@ void TryPrinter::examined(const questions::Counterexample& failure, record::Exam
 
 void TryPrinter::joined(record::Example& symptom, const record::Example& failure) {
   heartbeat_.advance_aside({});
+  outputs_.say(
+      fmt::format("the same failure has a further signature; to accept it, also add:\n  [[known]]\n  "
+                  "signature = {}\n  why = \"…\"\n",
+                  scenario::toml_string(symptom.signature)));
   if (symptom.folder.empty() || failure.folder.empty() || symptom.folder == failure.folder) return;
   remove_own_folder(symptom.folder);
   symptom.folder = failure.folder;
@@ -250,6 +255,8 @@ int TryPrinter::conclude(const questions::Trial& trial) {
   outputs_.say(report::summary_of(tried.summary, outputs_.style(),
                                   is_by_clock ? command_of_search(part_.rounds) : "",
                                   command_to_keep(tried.summary)));
+  if (tried.summary.first_new() != nullptr)
+    images::pin_used_images();  // JSON and parts hold its scenario, too.
   const int exit_code = outputs_.conclude(tried);
   if (saves_a_part()) save_search(record_, options_.store);
   return exit_code;

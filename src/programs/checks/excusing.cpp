@@ -27,6 +27,7 @@ std::pair<std::string_view, const measure::Flaw*> warning_of(const Excuse& excus
       return {kUnsynced, &kNotSynced};
     case Excuse::Cause::outsider:
     case Excuse::Cause::no_quorum:
+    case Excuse::Cause::dead_seed:
       return {kOutsiders, &kStaysOutside};
     case Excuse::Cause::failed_join:
       return {kOutsiders, &kGivesUpJoining};

@@ -172,7 +172,7 @@ scenario::Ask usual_write(const Listening& seen) {
   if (seen.reads_input) return {.form = Form::input, .text = "put v{version}\n"};
   if (!seen.tcp.empty())
     return {.form = Form::send, .text = "PUT v{version}\r\n", .match = "^OK", .port = seen.tcp.front()};
-  return {.form = Form::run, .text = "printf v{version} | socat - UDP-SENDTO:{address}:{port}"};
+  return {.form = Form::run, .text = "bash -c 'printf v{version} >/dev/udp/{address}/{port}'"};
 }
 
 Listening second_look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted) {

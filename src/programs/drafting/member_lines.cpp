@@ -47,6 +47,14 @@ bool fits_gone(const Sightings& seen) {
          });
 }
 
+/// A call that has failed says nothing of what the node believes, unless the line also draws a conclusion.
+bool is_error_message(std::string_view line) {
+  static const Pattern error(
+      R"((?i)refused|broken pipe|connection reset|no route|i/o timeout|deadline exceeded|errno|exception|(?:error|failed|unable|cannot|can't|could not|couldn't)(?: to| while)? (?:send|connect|dial|ping|reach|sync|gossip|writ|read|post|push|contact)|(?:send|connect|dial|ping|sync|gossip|write|request|push)\w* (?:to |with )?\S* ?(?:failed|error))");
+  static const Pattern conclusion(R"((?i)\b(?:dead|down|offline|left|remov|evict|mark)(?:e|ed|ing)?\b)");
+  return error.is_in(line) && !conclusion.is_in(line);
+}
+
 class Candidates {
  public:
   Candidates(const std::vector<Said>& lines, const Naming& naming) {
@@ -59,6 +67,7 @@ class Candidates {
     for (const Said& line : lines) {
       if (line.when > When::after) break;
       const std::string_view text = std::string_view(line.text).substr(0, kMostBytes);
+      if (is_error_message(text)) continue;
       for (const std::string_view word : programs::words_for_nodes(text)) {
         const std::optional<NodeId> about = named(word);
         if (!about || about == line.node ||

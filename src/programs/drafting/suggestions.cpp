@@ -18,6 +18,26 @@ std::optional<scenario::Ask> changes_in_lines(const std::vector<Said>& lines, co
   return scenario::Ask{.match = patterns->alive, .gone = patterns->gone};
 }
 
+std::vector<std::string> lines_after_kill(const std::vector<Said>& lines) {
+  constexpr std::size_t kMostLines = 10;
+  constexpr std::size_t kMostBytes = 200;
+  std::set<std::string> earlier;
+  std::set<std::string> later;
+  std::vector<std::string> all;
+  for (const Said& line : lines) {
+    if (line.when > When::down) break;
+    std::string text = line.text.substr(0, kMostBytes);
+    if (line.when == When::before)
+      earlier.insert(pattern_for(text));
+    else if (line.node != kVictim && !text.empty() && later.insert(pattern_for(text)).second)
+      all.push_back(std::move(text));
+  }
+  std::ranges::stable_partition(
+      all, [&](const std::string& text) { return !earlier.contains(pattern_for(text)); });
+  all.resize(std::min(all.size(), kMostLines));
+  return all;
+}
+
 /// Whole views come first, since a missed line cannot mislead them.
 std::vector<scenario::Ask> requests_for_members(const Observed& observed, const Naming& naming) {
   std::vector<scenario::Ask> all;
@@ -43,7 +63,7 @@ std::vector<scenario::Ask> requests_for_members(const Observed& observed, const 
 
 /// Identities come first, since they tell the lives of a node apart.
 Suggestions suggestions_from(const Observed& observed, const Naming& plain) {
-  Suggestions all;
+  Suggestions all = {.after_kill = lines_after_kill(observed.lines)};
   if (const std::optional<OwnNames> own = own_names_in(observed, plain))
     for (const scenario::Ask& members : requests_for_members(observed, own->naming))
       all.members.push_back({members, own->ask});

@@ -27,6 +27,8 @@ struct Suggestions {
   std::vector<SuggestedVersions> versions = {};
   std::map<std::string, std::string> headers = {};  ///< The server accepts requests only with these.
   bool lacks_credentials = false;  ///< It asks for credentials that its command does not have.
+  std::vector<std::string> after_kill =
+      {};  ///< The survivors logged these lines. New kinds of line come first.
 };
 
 Suggestions suggestions_from(const Observed& observed, const Naming& plain);

@@ -14,7 +14,7 @@ namespace {
 /// A clock stays wrong, and a dead node stays dead.
 bool awaits_its_end(const Excuse& excuse) {
   return excuse.until == kNever && excuse.cause != Excuse::Cause::wrong_clock &&
-         excuse.cause != Excuse::Cause::death;
+         excuse.cause != Excuse::Cause::death && excuse.cause != Excuse::Cause::dead_seed;
 }
 
 }  // namespace
@@ -28,6 +28,7 @@ bool Excuse::explains(measure::Symptom symptom) const {
     case Cause::lost_data:
       return is_among({failed_start, lack, order, belief, refusal, silence});
     case Cause::outsider:
+    case Cause::dead_seed:
       return is_among({exit, lack, order, belief, refusal, silence});
     case Cause::failed_join:
       return symptom == exit;
@@ -66,6 +67,8 @@ void Excuses::observe(const Record& record) {
   if (const auto* message = std::get_if<Message>(&record)) return take(*message);
   if (const auto* change = std::get_if<NodeChange>(&record)) return take(*change);
   if (const auto* cue = std::get_if<Cue>(&record)) return take(*cue);
+  if (const auto* hint = std::get_if<Hint>(&record); hint != nullptr && !hint->seeds.empty())
+    return add_dead_seeds(hint->node, hint->seeds);
   if (const auto* right = std::get_if<FoundRight>(&record)) return take(*right);
   if (const auto* write = std::get_if<Operation>(&record);
       write != nullptr && write->writes() && write->result == Operation::Result::ok)
@@ -151,6 +154,22 @@ void Excuses::add_deaths() {
                       {},
                       fmt::format("while node {} is down for good, ", node),
                       end.at});
+}
+
+void Excuses::add_dead_seeds(NodeId node, const std::vector<NodeId>& seeds) {
+  Excuse excuse = {Excuse::Cause::dead_seed, {}, node, "", 0, kNever, "its seed is dead"};
+  for (const NodeId seed : seeds) {
+    const NodeChange& end = lives_.last_end(seed);
+    if (lives_.runs(seed) || !end.is_killed() || end.is_restarted || end.at > lives_.of(node).started) return;
+    excuse.faults.push_back(end.by);
+    excuse.from = std::max(excuse.from, end.at);
+  }
+  excuse.text =
+      seeds.size() == 1
+          ? fmt::format("node {} cannot join, since its only seed, node {}, is dead: ", node, seeds.front())
+          : fmt::format("node {} cannot join, since its seeds, nodes {}, are dead: ", node,
+                        fmt::join(seeds, ", "));
+  all_.push_back(std::move(excuse));
 }
 
 /// A program with a consensus inside, such as Consul, then elects no leader. So the other nodes wait, too.

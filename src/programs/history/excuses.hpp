@@ -26,6 +26,7 @@ struct Excuse {
     no_quorum,  ///< in the end, half of the nodes are outsiders or down for good
     failure,    ///< a failure has taken a node out of the cluster. Only the judge makes these
     deadlock,   ///< A node is blocked. This only finds the symptoms of a deadlock, and excuses nothing.
+    dead_seed,  ///< A node has started when all peers that it names were down for good.
   };
 
   Cause cause;
@@ -64,6 +65,7 @@ class Excuses {
   void add_start(NodeId node, Tick now);
   void add_outsider(NodeId node, Fate by, Tick now, const char* mark);
   void add_deaths();
+  void add_dead_seeds(NodeId node, const std::vector<NodeId>& seeds);
   void add_lost_quorum();
 
   const Lives& lives_;

@@ -315,12 +315,13 @@ struct Printed {
 
 /// What a transport saw that may explain a failure of a node.
 struct Hint {
-  enum class About : std::uint8_t { versions, answers };
+  enum class About : std::uint8_t { versions, answers, seeds };
 
   NodeId node;
   About about;
   std::string text;
   measure::Flaw flaw = {};
+  std::vector<NodeId> seeds = {};  ///< The node knows no peer in the end, and its command names these.
 };
 
 enum class Phase : std::uint8_t {

@@ -30,7 +30,7 @@ struct Command {
 
 /// The file for the assertions of the node that has this folder. It lies beside the folder, where no fault
 /// hits it.
-inline std::string assertions_of(const std::string& node_folder) { return node_folder + ".assertions"; }
+inline std::string assertions_of(const std::string& node_folder) { return node_folder + ".assert/all"; }
 inline constexpr std::string_view kAssertionsVariable = "ANTITHESIS_SDK_LOCAL_OUTPUT=";
 
 /// The words of a line, as a shell reads them. Nothing if the line has more than words and quotes.

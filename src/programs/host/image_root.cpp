@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "programs/host/command.hpp"
 #include "programs/host/own_files.hpp"
 
 namespace hearsay::host {
@@ -35,7 +36,15 @@ ImageRoot image_root_for(const NodeFolder& folder, const std::map<fs::path, fs::
   for (const char* const path :
        {"/proc", "/sys", "/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom"})
     if (std::error_code error; fs::exists(path, error)) mounts.emplace(path, path);
-  mounts.emplace(folder.of_run(), folder.of_run());
+  // The folder of the run lies below /tmp, which a container may tidy. So it shows no other node, and no
+  // volume.
+  for (const fs::path& own :
+       {folder.path(), fs::path(assertions_of(folder.path())).parent_path(), counters_in(folder.of_run())}) {
+    make_folders(folder.of_run(), own);
+    mounts.emplace(own, own);
+  }
+  make_folders(folder.of_run(), layer / "empty");
+  mounts.emplace(folder.path() / "private", layer / "empty");
 
   ImageRoot root = {fmt::format("userxattr,volatile,lowerdir={}:{},upperdir={},workdir={}",
                                 escaped_for_overlay(layer / "points"), escaped_for_overlay(folder.root()),

@@ -27,6 +27,11 @@ struct ImageRoot {
 /// it loses no power.
 std::filesystem::path layer_of(const std::filesystem::path& node_folder);
 
+/// Returns the folder in which the nodes of a run leave their counters of coverage.
+inline std::filesystem::path counters_in(const std::filesystem::path& folder_of_run) {
+  return folder_of_run / ".coverage";
+}
+
 /// Prepares the root for one life of the node, whose private paths must exist. `shared` gives real folders by
 /// their canonical paths in the image. The root also gets the folder `start`. Throws CannotRun.
 ImageRoot image_root_for(const NodeFolder& folder,

@@ -273,6 +273,13 @@ PrivatePaths::PrivatePaths(const NodeFolder& folder, ImageRoot root) : start_("/
                   why));
 }
 
+void PrivatePaths::check_for_images() {
+  const Folder run;
+  const NodeFolder node(run.path() + "/node", {}, run.path() + "/image");
+  make_folders(node.of_run(), node.root());
+  const PrivatePaths empty(node, image_root_for(node, {}, "/", 1));
+}
+
 bool PrivatePaths::are_allowed() try {
   const Folder folder;
   const PrivatePaths none(NodeFolder(folder.path() + "/node"));

@@ -22,6 +22,9 @@ class PrivatePaths {
 
   static bool are_allowed();
 
+  /// Throws CannotRun if this machine can run no image.
+  static void check_for_images();
+
   /// Call this in a new process, before exec. It allocates nothing. Returns false if it fails. The process
   /// stays in the folder of the same name. If a private path hides that, it goes to the private path.
   bool enter() const;

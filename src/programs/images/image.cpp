@@ -1,10 +1,7 @@
 #include "programs/images/image.hpp"
 
 #include <fmt/format.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
-#include <cstdlib>
 #include <fstream>
 #include <map>
 #include <mutex>
@@ -12,8 +9,7 @@
 
 #include "base/errors.hpp"
 #include "base/unicode.hpp"
-#include "programs/host/guard.hpp"
-#include "programs/host/own_files.hpp"
+#include "programs/images/cache.hpp"
 #include "programs/images/layers.hpp"
 #include "programs/images/sources.hpp"
 
@@ -21,96 +17,6 @@ namespace hearsay::images {
 namespace {
 
 namespace fs = std::filesystem;
-
-/// An overlay cannot change the files of another user.
-fs::path cache_of_images() {
-  const char* const cache = std::getenv("XDG_CACHE_HOME");
-  const char* const home = std::getenv("HOME");
-  const fs::path path =
-      (cache != nullptr && *cache == '/' ? fs::path(cache)
-       : home != nullptr && *home == '/' ? fs::path(home) / ".cache"
-                                         : host::temporary_folder() / fmt::format("cache-{}", geteuid())) /
-      "hearsay/images";
-  std::error_code error;
-  if (fs::create_directories(path, error)) fs::permissions(path, fs::perms::owner_all, error);
-  if (struct stat is = {}; stat(path.c_str(), &is) != 0 || is.st_uid != geteuid())
-    throw CannotRun(fmt::format("the cache {} {}; let XDG_CACHE_HOME name a folder of your own",
-                                path.string(),
-                                error ? "cannot be made: " + error.message() : "belongs to another user"));
-  return fs::canonical(path);
-}
-
-fs::path folder_of_image(const std::string& id) { return cache_of_images() / id.substr(id.find(':') + 1); }
-
-bool is_cached(const std::string& id) {
-  std::error_code error;
-  return is_digest(id) && fs::is_directory(folder_of_image(id) / "root", error);
-}
-
-/// A folder in the cache that is removed in the end, also if Hearsay is killed.
-class Scratch {
- public:
-  Scratch() : path_(cache_of_images() / "part-XXXXXX") {
-    if (mkdtemp(path_.data()) == nullptr) throw CannotRun(path_ + ": cannot make a folder there");
-    host::entrust_folder(path_);
-  }
-  ~Scratch() { host::remove_tree(path_); }
-  Scratch(const Scratch&) = delete;
-  Scratch& operator=(const Scratch&) = delete;
-
-  fs::path path() const { return path_; }
-
- private:
-  std::string path_;
-};
-
-void check_platform(const nlohmann::json& config) {
-  const std::string platform =
-      fmt::format("{}/{}", config.value("os", "linux"), config.value("architecture", ""));
-  if (platform != "linux/" + own_architecture())
-    throw CannotRun(
-        fmt::format("it is built for {}, but this machine is linux/{}; Hearsay emulates no processor",
-                    platform, own_architecture()));
-}
-
-/// Returns the id. The image appears in the cache at once, and only if all its layers have their digests.
-std::string add_to_cache(const Source& source) {
-  const Scratch scratch;
-  const Packed packed = source.fetch(scratch.path());
-  const std::string id = digest_of(packed.config);
-  if (is_cached(id)) return id;
-  const auto config = nlohmann::json::parse(packed.config);
-  check_platform(config);
-  const std::vector<std::string> digests = config.at("rootfs").at("diff_ids");
-  if (digests.size() != packed.layers.size())
-    throw CannotRun("it is damaged: its manifest lacks some layers");
-  const fs::path folder = scratch.path() / "image";
-  fs::create_directories(folder / "root");
-  unpack(packed.layers, digests, folder / "root");
-  if (!(std::ofstream(folder / "config.json") << packed.config << std::flush))
-    throw CannotRun(fmt::format("cannot write to {}", cache_of_images().string()));
-  if (std::error_code error; fs::rename(folder, folder_of_image(id), error), error && !is_cached(id))
-    throw CannotRun(fmt::format("cannot write to {}: {}", cache_of_images().string(), error.message()));
-  return id;
-}
-
-/// The cache notes what each name gave last. That holds while its source has the same stamp, or cannot be
-/// reached.
-std::string id_of_name(const std::string& name) {
-  const fs::path note = cache_of_images() / ("name-" + digest_of(name).substr(7, 32));
-  std::string stamp;
-  std::string id;
-  std::ifstream(note) >> stamp >> id;
-  const Source source = source_of(name);
-  if (!source.fetch && (!is_cached(id) || source.is_file)) throw CannotRun(source.why_not);
-  if (!source.fetch)
-    fmt::print(stderr, "{}: Hearsay takes the cached copy, since {}\n", printable(name),
-               printable(source.why_not));
-  if (!source.fetch || (stamp == source.stamp && is_cached(id))) return id;
-  id = add_to_cache(source);
-  std::ofstream(note) << source.stamp << ' ' << id << '\n';
-  return id;
-}
 
 Image read_image(const std::string& name, const std::string& id) {
   const auto whole = nlohmann::json::parse(std::ifstream(folder_of_image(id) / "config.json"));
@@ -137,17 +43,49 @@ Image read_image(const std::string& name, const std::string& id) {
   return image;
 }
 
+std::string note_on_damage(const std::string& id) {
+  return is_digest(id) && fs::exists(folder_of_image(id)) && !is_cached(id)
+             ? fmt::format(". Its copy in the cache is damaged: {}", folder_of_image(id).string())
+             : "";
+}
+
+Image present_image(const std::string& name) {
+  CachedName last = cached_name(name);
+  const Source source = source_of(name);
+  if (!source.fetch && (!is_cached(last.id) || source.is_file)) throw CannotRun(source.why_not);
+  if (source.fetch && (last.stamp != source.stamp || !is_cached(last.id))) {
+    last = {source.stamp, add_to_cache(source)};
+    note_name(name, last);
+    tidy_cache();
+  }
+  Image image = read_image(name, last.id);
+  image.why_cached = source.why_not;
+  return image;
+}
+
+struct UsedImages {
+  std::mutex mutex;
+  std::map<std::string, Image> by_name;
+};
+
+UsedImages& used_images() {
+  static UsedImages all;
+  return all;
+}
+
 Image find_image(const std::string& written) {
   const std::size_t mark = written.rfind("#sha256:");
   const std::string name = written.substr(0, mark);
   const std::string pin = mark == std::string::npos ? "" : written.substr(mark + 1);
   const auto refuse = [&](std::string_view why) {
-    throw CannotRun(printable(fmt::format("the image {} cannot be used: {}", name, why)));
+    throw CannotRun(printable(fmt::format("the image {} cannot be used: {}{}", name, why,
+                                          note_on_damage(pin.empty() ? cached_name(name).id : pin))));
   };
   std::string id = pin;
   try {
-    if (!is_cached(pin)) id = id_of_name(name);
-    if (pin.empty() || id == pin) return read_image(name, id);
+    Image image = is_cached(pin) ? read_image(name, pin) : present_image(name);
+    id = image.id;
+    if (pin.empty() || id == pin) return image;
   } catch (const nlohmann::json::exception& error) {
     refuse(fmt::format("its manifest or its configuration is damaged: {}", error.what()));
   } catch (const std::runtime_error& error) {
@@ -165,11 +103,31 @@ Image find_image(const std::string& written) {
 fs::path Image::resolved(const fs::path& path) const { return resolved_below(root, path); }
 
 const Image& image_named(const std::string& name) {
-  static std::mutex mutex;
-  static std::map<std::string, Image> known;
+  auto& [mutex, known] = used_images();
   const std::scoped_lock lock(mutex);
   if (!known.contains(name)) known.emplace(name, find_image(name));
   return known.at(name);
+}
+
+void forget_image(const std::string& name) {
+  const std::scoped_lock lock(used_images().mutex);
+  used_images().by_name.erase(name);
+}
+
+/// A new stamp may still give the same image. If the source cannot be read, the pinned image runs all the
+/// same.
+bool is_replaced(const Image& image) try {
+  const std::string id =
+      local_stamp_of(image.name).empty() ? cached_name(image.name).id : image_named(image.name).id;
+  return !id.empty() && id != image.id;
+} catch (const CannotRun&) {
+  return true;
+}
+
+void pin_used_images() {
+  const std::scoped_lock lock(used_images().mutex);
+  for (const auto& [name, image] : used_images().by_name)
+    if (has_pin(name)) pin(image.id);
 }
 
 }  // namespace hearsay::images

@@ -23,6 +23,8 @@ struct Image {
   std::string folder = {};
   std::string stop_signal = {};
 
+  std::string why_cached = {};  ///< No source had the image for this reason, so the cached copy may be old.
+
   /// This name always gives this very image.
   std::string pinned() const { return name + '#' + id; }
 
@@ -39,5 +41,16 @@ struct Image {
 /// an image in an engine or a registry. "#sha256:…" after it demands this id. Threads may call this at once.
 /// Throws CannotRun.
 const Image& image_named(const std::string& name);
+
+inline bool has_pin(const std::string& name) { return name.find("#sha256:") != std::string::npos; }
+
+/// The next call of `image_named` asks the sources again. Nothing may still use the result of the last call.
+void forget_image(const std::string& name);
+
+/// Whether its name now gives another image, as far as this machine knows.
+bool is_replaced(const Image& image);
+
+/// A saved failure needs its images, so the cache keeps all that this process has used.
+void pin_used_images();
 
 }  // namespace hearsay::images

@@ -80,10 +80,11 @@ class PackedFiles {
     std::vector<nlohmann::json> own;
     std::vector<std::string> others;
     for (const nlohmann::json& entry : index) {
-      const std::string architecture =
-          entry.value("platform", nlohmann::json::object()).value("architecture", own_architecture());
-      if (architecture != own_architecture())
-        others.push_back(architecture);
+      const nlohmann::json platform = entry.value("platform", nlohmann::json::object());
+      const std::string architecture = platform.value("architecture", own_architecture());
+      const std::string system = platform.value("os", "linux");
+      if (architecture != own_architecture() || system != "linux")
+        others.push_back(system == "linux" ? architecture : fmt::format("{}/{}", system, architecture));
       else if (is_digest(entry.at("digest").get<std::string>()) &&
                (own.empty() || own[0].at("digest") != entry.at("digest")))
         own.push_back(entry);

@@ -1,81 +1,29 @@
 #include "programs/images/sources.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <spawn.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
-#include <fstream>
-#include <iterator>
 #include <optional>
 #include <vector>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
-#include "programs/host/descriptor.hpp"
+#include "programs/images/tool.hpp"
 
 namespace hearsay::images {
 namespace {
 
 namespace fs = std::filesystem;
 
-struct ToolResult {
-  bool is_installed = false;
-  bool has_succeeded = false;
-  std::string output = {};
-  std::string complaint = {};  ///< It is the last line of standard error.
-};
-
-std::string all_of_file(const host::Descriptor& file) {
-  std::ifstream in(file.path());
-  return {std::istreambuf_iterator<char>(in), {}};
-}
-
-/// With `shows_progress`, its standard output goes to our standard error.
-ToolResult run_tool(std::vector<std::string> words, bool shows_progress = false) {
-  const host::Descriptor output(memfd_create("output", MFD_CLOEXEC));
-  const host::Descriptor errors(memfd_create("errors", MFD_CLOEXEC));
-  std::vector<char*> arguments(words.size() + 1);
-  std::ranges::transform(words, arguments.begin(), [](std::string& word) { return word.data(); });
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  posix_spawn_file_actions_adddup2(&files, shows_progress ? STDERR_FILENO : output.number(), STDOUT_FILENO);
-  posix_spawn_file_actions_adddup2(&files, errors.number(), STDERR_FILENO);
-  pid_t process = 0;
-  const int error = posix_spawnp(&process, arguments[0], &files, nullptr, arguments.data(), environ);
-  posix_spawn_file_actions_destroy(&files);
-  if (error != 0) return {};
-  int status = -1;
-  while (waitpid(process, &status, 0) < 0 && errno == EINTR) continue;
-  const std::string said(trimmed(all_of_file(errors)));
-  const std::string last = said.substr(said.rfind('\n') + 1);
-  const std::size_t message = last.find(" msg=");
-  return {
-      true, status == 0, all_of_file(output),
-      fmt::format("{} says: {}", words[0], last.substr(message == std::string::npos ? 0 : message + 5, 600))};
-}
-
 void download(const std::vector<std::string>& words) {
-  if (const ToolResult result = run_tool(words, true); !result.has_succeeded)
+  if (const ToolResult result = run_tool(words, ToolUse::download); !result.has_succeeded)
     throw CannotRun(result.complaint);
 }
 
-std::optional<fs::path> file_named(const std::string& name) {
-  for (const std::string_view kind : {"docker-archive:", "oci-archive:"})
-    if (name.starts_with(kind)) return name.substr(kind.size());
-  const auto ends_with = [&](std::string_view end) { return name.ends_with(end); };
-  const bool looks_like_one =
-      name.find_first_of("./") == 0 ||
-      (name.find(':') == std::string::npos &&
-       std::ranges::any_of(std::array{".tar", ".tar.gz", ".tgz", ".tar.zst", ".oci"}, ends_with));
-  return looks_like_one ? std::optional<fs::path>(name) : std::nullopt;
+ToolResult id_in(const std::string& engine, const std::string& name) {
+  return run_tool({engine, "image", "inspect", "--format", "{{.Id}}", name});
 }
 
 Source file_source(const fs::path& file) {
@@ -90,18 +38,19 @@ Source file_source(const fs::path& file) {
       [file](const fs::path& scratch) { return packed_in_archive(file, scratch); }};
 }
 
-/// `why_not` stays empty if the engine does not answer.
+/// `why_not` stays empty if the engine does not answer. It saves by the id, since a name may stand for
+/// several images, or change meanwhile.
 Source engine_source(const std::string& engine, const std::string& name) {
-  const std::vector<std::string> inspect = {engine, "image", "inspect", "--format", "{{.Id}}", name};
-  ToolResult found = run_tool(inspect);
+  ToolResult found = id_in(engine, name);
   if (!found.has_succeeded) {
     if (!found.is_installed || !run_tool({engine, "info"}).has_succeeded) return {};
-    const ToolResult pulled = run_tool({engine, "pull", name}, true);
-    found = pulled.has_succeeded ? run_tool(inspect) : pulled;
+    const ToolResult pulled = run_tool({engine, "pull", name}, ToolUse::download);
+    found = pulled.has_succeeded ? id_in(engine, name) : pulled;
   }
   if (!found.has_succeeded) return {.why_not = found.complaint};
-  return {digest_of(found.output), [engine, name](const fs::path& scratch) {
-            download({engine, "save", "--output", scratch / "saved.tar", name});
+  return {digest_of(found.output),
+          [engine, id = std::string(trimmed(found.output))](const fs::path& scratch) {
+            download({engine, "save", "--output", scratch / "saved.tar", id});
             return packed_in_archive(scratch / "saved.tar", scratch);
           }};
 }
@@ -130,6 +79,25 @@ Source skopeo_source(const std::string& name) {
 }
 
 }  // namespace
+
+std::optional<fs::path> file_named(const std::string& name) {
+  for (const std::string_view kind : {"docker-archive:", "oci-archive:"})
+    if (name.starts_with(kind)) return name.substr(kind.size());
+  const auto ends_with = [&](std::string_view end) { return name.ends_with(end); };
+  const bool looks_like_one =
+      name.find_first_of("./") == 0 ||
+      (name.find(':') == std::string::npos &&
+       std::ranges::any_of(std::array{".tar", ".tar.gz", ".tgz", ".tar.zst", ".oci"}, ends_with));
+  return looks_like_one ? std::optional<fs::path>(name) : std::nullopt;
+}
+
+std::string local_stamp_of(const std::string& name) {
+  if (const std::optional<fs::path> file = file_named(name)) return file_source(*file).stamp;
+  if (name.starts_with('-')) return "";
+  for (const char* const engine : {"docker", "podman"})
+    if (const ToolResult found = id_in(engine, name); found.has_succeeded) return digest_of(found.output);
+  return "";
+}
 
 Source source_of(const std::string& name) {
   if (const std::optional<fs::path> file = file_named(name)) return file_source(*file);

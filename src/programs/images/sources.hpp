@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "programs/images/packed.hpp"
@@ -23,5 +24,11 @@ struct Source {
 
 /// Asks the sources in their order. Downloads show their progress on standard error.
 Source source_of(const std::string& name);
+
+/// Returns the stamp of a file, or of an image that an engine has. It asks no registry, and may be empty.
+std::string local_stamp_of(const std::string& name);
+
+/// Returns nothing if the name is no file.
+std::optional<std::filesystem::path> file_named(const std::string& name);
 
 }  // namespace hearsay::images

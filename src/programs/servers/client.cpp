@@ -12,6 +12,7 @@
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/host/errors.hpp"
+#include "programs/servers/names.hpp"
 
 namespace hearsay::programs {
 
@@ -158,7 +159,13 @@ Tick ServerClient::forms() const {
   if (!startup_.is_set_up() || (members_ && !members_->has_formed())) return kNever;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (startup_.is_awaited(node)) return kNever;  // its policy starts it again
-  return versions_ ? versions_->may_begin() : 0;
+  // Nothing shows when a recognised server without "members" has met its peers.
+  constexpr Duration kToMeet = 15 * kSecond;
+  const bool is_unseen =
+      std::ranges::any_of(scenario::servers_in(programs_), [](const scenario::Server* each) {
+        return scenario::is_recognized(*each) && each->read && !each->members;
+      });
+  return std::max(versions_ ? versions_->may_begin() : 0, is_unseen ? startup_.all_ready_at() + kToMeet : 0);
 }
 
 std::string ServerClient::why_not_formed() const {
@@ -191,6 +198,14 @@ std::string ServerClient::why_not_back(NodeId node) const {
 // ---- The end.
 
 void ServerClient::add_hints() {
+  for (NodeId node = 0; history_.is_any_down() && node < cluster_.directory().size(); ++node) {
+    bool knows_any = false;
+    for (NodeId other = 0; other < cluster_.nodes(); ++other)
+      knows_any |= other != node && history_.is_up(other) && history_.believes_alive(node, other);
+    if (history_.lives().of(node).started > 0 && cluster_.has_joined(node) &&
+        !(history_.is_up(node) && knows_any))
+      history_.add(history::Hint{node, history::Hint::About::seeds, "", {}, seeds_of(cluster_, node)});
+  }
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (const auto& cut = cluster_.stack(node).truncation())
       history_.add(history::Hint{

@@ -42,21 +42,26 @@ std::vector<std::string_view> words_for_nodes(std::string_view text) {
 }
 
 /// A small number alone is more likely a setting than an id. A name of several machines names them all.
+std::vector<NodeId> seeds_of(const Cluster& cluster, NodeId node) {
+  std::set<NodeId> seeds;
+  const measure::Journal::Start start = cluster.start_of(node);
+  std::string text = start.command;
+  for (const auto& [name, file] : start.files) text += '\n' + file;
+  for (const std::string_view word : words_for_nodes(text)) {
+    if (word.size() < 4 && word.find_first_not_of("0123456789") == std::string_view::npos) continue;
+    if (const std::optional<NodeId> named = node_named(word, "", cluster); named && named != node)
+      seeds.insert(*named);
+    if (const auto* const entry = cluster.directory().find(word.substr(0, word.find(':'))))
+      for (const std::size_t machine : entry->machines)
+        if (machine != node) seeds.insert(static_cast<NodeId>(machine));
+  }
+  return {seeds.begin(), seeds.end()};
+}
+
 std::vector<NodeId> seeds_of(const Cluster& cluster) {
   std::set<NodeId> seeds;
-  for (NodeId node = 0; node < cluster.directory().size(); ++node) {
-    const measure::Journal::Start start = cluster.start_of(node);
-    std::string text = start.command;
-    for (const auto& [name, file] : start.files) text += '\n' + file;
-    for (const std::string_view word : words_for_nodes(text)) {
-      if (word.size() < 4 && word.find_first_not_of("0123456789") == std::string_view::npos) continue;
-      if (const std::optional<NodeId> named = node_named(word, "", cluster); named && named != node)
-        seeds.insert(*named);
-      if (const auto* const entry = cluster.directory().find(word.substr(0, word.find(':'))))
-        for (const std::size_t machine : entry->machines)
-          if (machine != node) seeds.insert(static_cast<NodeId>(machine));
-    }
-  }
+  for (NodeId node = 0; node < cluster.directory().size(); ++node)
+    std::ranges::copy(seeds_of(cluster, node), std::inserter(seeds, seeds.end()));
   return {seeds.begin(), seeds.end()};
 }
 

@@ -21,4 +21,7 @@ std::vector<std::string_view> words_for_nodes(std::string_view text);
 /// The nodes that the commands, variables or files of other nodes name.
 std::vector<NodeId> seeds_of(const Cluster& cluster);
 
+/// Returns those that one node names.
+std::vector<NodeId> seeds_of(const Cluster& cluster, NodeId node);
+
 }  // namespace hearsay::programs

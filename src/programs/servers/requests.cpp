@@ -32,8 +32,8 @@ void Requests::operate(std::string_view key, const scenario::Ask& ask, NodeId no
 }
 
 void Requests::listen(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout,
-                      Line line, Done done) {
-  requests_.push_back({key, &ask, node, {}, timeout, std::move(done), std::move(line)});
+                      Line line, Done done, const Cluster::Details& details) {
+  requests_.push_back({key, &ask, node, details, timeout, std::move(done), std::move(line)});
 }
 
 void Requests::inquire(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout,
@@ -77,7 +77,7 @@ std::uint64_t Requests::work() {
       throw host::NotVirtual(fmt::format("the command of {} cannot have virtual time, since {}",
                                          quote(request->key), why.what()));
     }
-    if (!request->is_over && request->last_line != nullptr &&
+    if (!request->is_over && request->last_line != nullptr && request->login == nullptr &&
         (request->has_last_line || request->last_line->is_in(request->partial)))
       end(*request, "");
     if (request->is_over) timed_out_.erase(request->node);
@@ -150,7 +150,8 @@ void Requests::work_on_command(Request& request, bool has_run) {
   const std::optional<Ending> ending = command.ending();
   if (!ending) return;
   request.says_no = ending->has_status(1);
-  end(request, ending->has_status(0) ? "" : "it " + ending->words);
+  end(request,
+      ending->has_status(0) || (request.says_no && request.ask->asks_each_key) ? "" : "it " + ending->words);
   if (ending->could_not_start())
 
     throw CannotRun(fmt::format("the command of {} in [nodes] cannot be started: {}", quote(request.key),
@@ -188,6 +189,10 @@ void Requests::connect(Request& request) {
   if (!request.socket) return end(request, "its machine has too many sockets");
   const scenario::Filling with = cluster_.filling(request.node, request.details);
   request.unsent = scenario::filled(ask.text, with);
+  if (ask.form == scenario::Ask::Form::send && server.login) {
+    request.unsent.insert(0, scenario::filled(server.login->text, with));
+    request.login = &patterns_.try_emplace(server.login->match, server.login->match).first->second;
+  }
   if (ask.form == scenario::Ask::Form::http) {
     request.http = std::make_unique<HttpAnswer>(ask.text.starts_with("HEAD "));
     std::map<std::string, std::string> headers = ask.headers;
@@ -222,7 +227,8 @@ void Requests::work_on_socket(Request& request) {
       end(request, "");
     else
       take(request, received.bytes);
-    if (!request.is_over && !request.http && request.must_fit != nullptr && !request.needs_whole_answer() &&
+    if (!request.is_over && !request.http && request.login == nullptr && request.must_fit != nullptr &&
+        !request.needs_whole_answer() &&
         (request.fits || request.must_fit->is_in(
                              scenario::LineWindow(request.window).add(*request.must_fit, request.partial))))
       end(request, "");
@@ -232,6 +238,11 @@ void Requests::work_on_socket(Request& request) {
 void Requests::take_http(Request& request, std::string_view bytes) {
   HttpAnswer& http = *request.http;
   const std::string body = http.take(bytes);
+  if (request.ask->asks_each_key &&
+      (http.status() == 404 || http.status() == 410)) {  // The key has no value.
+    request.is_over = http.is_whole() || bytes.empty();
+    return;
+  }
   const bool is_refused = http.status() != 0 && http.status() / 100 != 2;
   if (!is_refused && !http.encoding().empty() && (request.line || request.must_fit != nullptr))
     return end(request, fmt::format("the answer has the encoding {}, though Hearsay asked for plain bytes",
@@ -264,8 +275,13 @@ void Requests::hear(Request& request, std::string_view line) {
   constexpr std::size_t kMostSaid = 400;
   if (request.has_last_line) return;
   if (line.ends_with('\r')) line.remove_suffix(1);
-  request.has_last_line = request.last_line != nullptr && request.last_line->is_in(line);
   if (!trimmed(line).empty()) request.said = line.substr(0, kMostSaid);
+  if (request.login != nullptr) {
+    if (!request.login->is_in(line)) return;
+    request.login = nullptr;
+    return request.said.clear();
+  }
+  request.has_last_line = request.last_line != nullptr && request.last_line->is_in(line);
   if (request.needs_whole_answer()) {
     if (request.document.size() <= kMostLine) request.document.append(line) += '\n';
   } else if (request.ask->json) {
@@ -327,9 +343,10 @@ void Requests::end(Request& request, const std::string& failure) {
   if (!failure.empty()) request.line = {};  // its last line may be cut
   if (!request.partial.empty()) hear(request, std::exchange(request.partial, {}));
   request.is_over = true;
-  request.failure = failure;
-  if (failure.empty()) have_worked_.insert(request.ask);
-  if (failure.empty() && request.needs_whole_answer())
+  request.failure =
+      request.login != nullptr && !request.said.empty() ? "the server did not accept \"login\"" : failure;
+  if (request.failure.empty()) have_worked_.insert(request.ask);
+  if (request.failure.empty() && request.needs_whole_answer())
     request.ask->json ? hear_json(request, request.document) : filter_answer(request);
   const bool misfits =
       request.failure.empty() && request.must_fit != nullptr && (!request.fits || request.has_untruth);

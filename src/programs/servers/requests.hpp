@@ -59,7 +59,7 @@ class Requests {
 
   /// A request whose answer is wanted, line by line. `timeout` may be kNever.
   void listen(std::string_view key, const scenario::Ask& ask, NodeId node, Duration timeout, Line line,
-              Done done);
+              Done done, const Cluster::Details& details = kNoDetails);
 
   /// What a node answered to a question.
   struct Answer {
@@ -113,6 +113,7 @@ class Requests {
     const scenario::Pattern* last_line = nullptr;
     std::function<void(const Answer&)> inquirer = {};
 
+    const scenario::Pattern* login = nullptr;  // The answer begins after a line that matches this.
     Tick began = kNever;
     std::unique_ptr<host::Node> command = {};
     std::shared_ptr<host::net::Socket> socket = {};

@@ -103,6 +103,7 @@ void Startup::act() {
   for (NodeId node = 0; node < nodes_.size(); ++node)
     if (is_awaited(node)) return;
   has_set_up_ = true;
+  all_ready_at_ = cluster_.now();
   for (NodeId node = 0; node < nodes_.size(); ++node)
     if (scenario::is_asked(programs_, &scenario::Server::setup, node,
                            [this](NodeId each) { return is_ready(each); }))

@@ -53,6 +53,7 @@ class Startup {
 
   bool is_ready(NodeId node) const { return nodes_[node].is_ready; }
   bool is_starting(NodeId node) const { return nodes_[node].is_starting; }
+  Tick all_ready_at() const { return all_ready_at_; }
   bool is_set_up() const { return has_set_up_ && owing_.empty(); }
 
   /// Whether the cluster cannot form before the node is ready. A job that has finished need not be.
@@ -102,6 +103,7 @@ class Startup {
   std::vector<Node> nodes_;
   std::map<NodeId, std::string> exits_;  // how each last ended under a restart policy
   bool has_set_up_ = false;
+  Tick all_ready_at_ = 0;
   std::set<NodeId> owing_;  // whose setup must still succeed
 };
 

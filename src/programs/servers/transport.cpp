@@ -51,6 +51,9 @@ class Packets final : public Transport {
     if (const auto* change = std::get_if<history::PhaseChange>(&record);
         change != nullptr && change->phase == history::Phase::load)
       wires_.begin(cluster_.now());
+    if (const auto* inquiry = std::get_if<history::Inquiry>(&record);
+        inquiry != nullptr && has_containers_ && inquiry->holds == true)
+      answers_[inquiry->node].emplace(inquiry->invariant, inquiry->answer);
     if (const auto* line = std::get_if<history::LogLine>(&record)) {
       causes_.hear(line->text);
       note_phrase(line->text);
@@ -150,6 +153,7 @@ class Packets final : public Transport {
       const bool has_finished = lives_.of(node).has_finished;
       auto& service = services.emplace_back(measure::Programs::Service{
           has_finished, !has_finished && !cluster_.runs(node), wires_.is_addressed(node)});
+      if (answers_.contains(node)) service.answers = answers_.at(node);
       if (!cluster_.runs(node)) continue;
       service.program =
           trimmed(host::read_small_file(fmt::format("/proc/{}/comm", cluster_.program(node).main_process())));
@@ -217,6 +221,7 @@ class Packets final : public Transport {
   const history::Lives& lives_;
   bool has_no_faults_;
   bool has_containers_;
+  std::map<NodeId, std::map<std::string, std::string>> answers_;
   Causes causes_;
   ServerClient client_;
   Wires wires_;

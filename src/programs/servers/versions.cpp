@@ -25,10 +25,8 @@ Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, R
       watcher_("read", Watcher::single(&scenario::Server::read), cluster, requests,
                {.saw = [this](const Matches& matches) { see(matches); },
                 .wants = [this](NodeId node) { return wants_read(node); },
-                .follows =
-                    [this](NodeId node) {
-                      history_.add(history::Subscription{node, followed_from(node)});
-                    }}),
+                .follows = [this](NodeId node) { note_subscription(node); },
+                .keys = scenario.publish.keys}),
       answered_(cluster.nodes(), -1) {}
 
 bool Versions::are_needed(const scenario::Scenario& scenario) {
@@ -59,6 +57,17 @@ Tick Versions::followed_from(NodeId node) const {
   const Tick since = watcher_.follows_since(node);
   return since == kNever ? kNever
                          : since + (watcher_.ask(node).text.empty() ? 0 : kToSubscribe) - cluster_.began();
+}
+
+/// A server may close an idle subscription. Without faults, that does not excuse a version that is overdue
+/// already.
+void Versions::note_subscription(NodeId node) {
+  const history::Holdings& holdings = history_.holdings();
+  const bool are_all_overdue =
+      scenario_.faults.empty() && history_.phase().phase == history::Phase::wait && holdings.versions() > 0 &&
+      holdings.write(holdings.versions() - 1).asked + scenario_.publish.deadline < cluster_.run_time();
+  if (!are_all_overdue || !history_.is_up(node) || holdings.holder(node).blind_until == kNever)
+    history_.add(history::Subscription{node, followed_from(node)});
 }
 
 Tick Versions::may_begin() const {
@@ -187,6 +196,11 @@ void Versions::note_stray(NodeId node, const std::string& number) {
   if (!has_load() || history_.phase().phase >= history::Phase::end || strays_.size() == most ||
       !strays_.insert(number).second)
     return;
+  if (read.takes_any_number && scenario::is_map(scenario_) &&
+      !history_.excuses().has(history::Excuse::Cause::damage))
+    throw CannotRun(fmt::format(
+        R"("read" in [nodes] takes any number for a version, and node {} showed {}, which nobody had written. Give it a "match" or a "jq" that finds only the values of the map)",
+        node, number));
   if (!read.takes_any_number && history_.holdings().versions() == 0 &&
       !history_.excuses().has(history::Excuse::Cause::damage))
     throw CannotRun(

@@ -57,6 +57,7 @@ class Versions {
  private:
   void complete(std::uint64_t number, history::Operation::Result result, const std::string& error);
   void see(const Matches& matches);
+  void note_subscription(NodeId node);
   bool was_written(Version version, std::string_view key) const;
   void note_stray(NodeId node, const std::string& number);
   Duration gap_of_reads(Duration age) const;

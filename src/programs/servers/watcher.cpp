@@ -155,10 +155,23 @@ void Watcher::request(NodeId node) {
                                hooks_.answered(node, nodes_[node].answer.asked, answer);
                                ended(node, "");
                              });
+  if (ask(node).asks_each_key) return request_key(node, 1);
   requests_.listen(
       key_, ask(node), node, follows(node) ? kNever : Requests::kTimeout,
       [this, node](std::string_view line) { take_line(node, line); },
       [this, node](const std::string& failure) { ended(node, failure); });
+}
+
+/// The answers for all keys together are one whole answer.
+void Watcher::request_key(NodeId node, std::uint32_t key) {
+  nodes_[node].windows = {};
+  const auto done = [this, node, key](const std::string& failure) {
+    Matches& answer = nodes_[node].answer;
+    answer.keys.resize(answer.found.size(), std::to_string(key));
+    failure.empty() && key < hooks_.keys ? request_key(node, key + 1) : ended(node, failure);
+  };
+  requests_.listen(key_, ask(node), node, Requests::kTimeout,
+                   [this, node](std::string_view line) { take_line(node, line); }, done, {.key = key});
 }
 
 void Watcher::take_line(NodeId node, std::string_view line) {

@@ -40,6 +40,7 @@ class Watcher {
     /// In place of `saw`: the ask is a question, and this gets each answer, with the time of the question.
     std::function<void(NodeId, Tick, const Requests::Answer&)> answered = {};
     std::function<Duration(NodeId)> least_period = {};  ///< It may lengthen "every" for a while.
+    std::uint32_t keys = 0;  ///< A request that asks for each key of a map asks for so many.
   };
 
   /// The request of a node; null: it has none, and is not watched. Some node must have one.
@@ -123,6 +124,7 @@ class Watcher {
   Tick due(NodeId node) const;
   void follow(NodeId node, Tick since);
   void request(NodeId node);
+  void request_key(NodeId node, std::uint32_t key);
   void take_line(NodeId node, std::string_view line);
   void filter_line(NodeId node, std::string_view line);
   void take_list(NodeId node, std::string_view list);

@@ -13,6 +13,7 @@
 #include "programs/checks/kinds.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/row_text.hpp"
+#include "results/verdict/caveats.hpp"
 #include "scenario/groups.hpp"
 #include "search/deaths.hpp"
 
@@ -150,6 +151,9 @@ void want_features_of(const Subject& subject, const std::set<Build>& builds, boo
   add(searches, kMarathon, kMoreRuns);
   if (searches) want_choices_of(subject, recorder);
   want_bounds_of(subject, recorder);
+  for (const std::string& caveat : verdict::caveats_of(subject.file)) recorder.want({Of::caveat, caveat}, {});
+  if (const std::string why = verdict::why_nothing_is_checked(subject.file); !why.empty())
+    recorder.end_test("members and data", {record::Test::End::undecided, "not tested: " + why});
 }
 
 void want_faults_of(const search::Menu& menu, Recorder& recorder) {

@@ -96,7 +96,8 @@ struct OutageRows {
     using Nodes = std::vector<NodeId>;
     switch (who) {
       case Who::first:
-        return {0};
+        return {std::min(scenario::targets_among(subject.file.programs, blank.nodes).front(),
+                         subject.seeds.empty() ? blank.nodes : subject.seeds.front())};
       case Who::second:
         return members.size() > 2 && !subject.server().value().roles.empty() ? Nodes{members[1]} : Nodes();
       case Who::last:

@@ -11,6 +11,7 @@
 #include "questions/try/profile.hpp"
 #include "runner/load.hpp"
 #include "scenario/fault_writer.hpp"
+#include "scenario/groups.hpp"
 
 namespace hearsay::questions {
 
@@ -57,9 +58,10 @@ search::TestCase blank_test(const Subject& subject, std::uint64_t seed) {
 search::Step drawn_step(std::string_view way, const search::TestCase& test, const Subject& subject,
                         Duration at, Duration length) {
   const faults::Draw draw = faults::Draw(Key(test.seed, "ladder")).of(way);
-  return search::Way::named(way).step(
-      draw, {subject.file.programs, test.nodes, draw.shuffled(test.nodes).front(), length, subject.crash},
-      at);
+  const std::vector<NodeId> targets = scenario::targets_among(subject.file.programs, test.nodes);
+  const NodeId focus = targets[draw.shuffled(static_cast<NodeId>(targets.size())).front()];
+  return search::Way::named(way).step(draw, {subject.file.programs, test.nodes, focus, length, subject.crash},
+                                      at);
 }
 
 std::string noun_of(const search::Step& step) {

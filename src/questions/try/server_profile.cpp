@@ -207,9 +207,13 @@ class ServerRows {
   void add_repeats() {
     constexpr NodeId kGuests = 14;
     constexpr NodeId kMostWithGuests = 50;
-    Step flap = subject_.has_one_process()
-                    ? step_of("flap", "drop", "probability = \"100%\"\nto = 1", kSecond, 12 * kSecond)
-                    : step_of("flap", "partition", "between = [1, \"*\"]", kSecond, 12 * kSecond);
+    Step flap =
+        subject_.has_one_process()
+            ? step_of("flap", "drop", "probability = \"100%\"\nto = 1", kSecond, 12 * kSecond)
+            : step_of("flap", "partition",
+                      fmt::format("between = [{}, \"*\"]",
+                                  scenario::targets_among(subject_.file.programs, blank_.nodes).at(1)),
+                      kSecond, 12 * kSecond);
     flap.window.every = 20 * kSecond;
     Row& flapping = add("flapping", "One node is cut off again and again.", 8 * kMinute, {flap}, 24);
     flapping.test.interval -= kSecond / 3;

@@ -14,9 +14,9 @@ namespace hearsay::record {
 
 template <>
 struct Declared<Item::Of> {
-  static constexpr std::array<std::string_view, 14> kWords = {
-      "failure", "known",   "warning", "fault",     "action",   "check", "role",
-      "knob",    "feature", "entry",   "assertion", "survived", "pair",  "evidence"};
+  static constexpr std::array<std::string_view, 15> kWords = {
+      "failure", "known", "warning",   "fault",    "action", "check",    "role",  "knob",
+      "feature", "entry", "assertion", "survived", "pair",   "evidence", "caveat"};
 };
 
 template <>

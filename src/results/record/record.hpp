@@ -44,6 +44,7 @@ struct Item {
     pair,       ///< The name is the number of a pair of steps.
     evidence,  ///< A further example of a signature, with other kinds of step. The name has the signature and
                ///< the test.
+    caveat,    ///< The name is a sentence that stands beside the verdict.
   };
 
   Of of = Of::failure;

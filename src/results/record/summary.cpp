@@ -165,6 +165,7 @@ class Conclusions {
     for (const auto& [item, wanted] : values_of(std::move(by_place))) {
       const bool is_open = wanted.is_claim ? count_of(item) == record_.parts.size() : count_of(item) == 0;
       if (item.of == Of::check && !is_open) summary_.checks.push_back(wanted.what);
+      if (item.of == Of::caveat) summary_.caveats.push_back(item.name);
       if (item.of == Of::entry) {
         if (is_open && has_all_runs && !total_.bugs.contains({Of::warning, item.name}))
           warn(kUnusedEntry, "known", wanted.what);

@@ -67,6 +67,7 @@ struct Summary {
       {};                   ///< It says what has not come to its end, such as "part 2 of 4". It may be empty.
   std::uint64_t pairs = 0;  ///< The number of pairs of steps that the search could test.
   std::uint64_t tested_pairs = 0;
+  std::vector<std::string> caveats = {};
 
   /// Returns null if there is none.
   const Bug* first_new() const;

@@ -5,6 +5,7 @@
 #include "results/report/report.hpp"
 #include "results/report/result_object.hpp"
 #include "results/report/result_tables.hpp"
+#include "results/verdict/caveats.hpp"
 #include "results/verdict/rates.hpp"
 #include "results/verdict/unchecked.hpp"
 
@@ -202,7 +203,8 @@ Json result_object(const Result& result) {
           {"reasons", result.judgement.reasons},
           {"bugs", result.judgement.bugs},
           {"lost_versions", lost_version_objects(outcome)},
-          {"unchecked", verdict::unchecked(result.scenario).reasons}};
+          {"unchecked", verdict::unchecked(result.scenario).reasons},
+          {"caveats", verdict::caveats_of(result.scenario)}};
 }
 
 std::string json_text(const Json& json) {

@@ -4,6 +4,7 @@
 #include "base/unicode.hpp"
 #include "results/report/markdown.hpp"
 #include "results/report/result_tables.hpp"
+#include "results/verdict/caveats.hpp"
 #include "results/verdict/unchecked.hpp"
 
 namespace hearsay::report {
@@ -38,8 +39,8 @@ std::string section(const Result& result) {
   if (!result.outcome.faults.empty()) text += '\n' + faults_of(result.outcome).markdown();
   if (const std::string note = verdict::unchecked(result.scenario).text(); !note.empty())
     text += list({note});
-  return text + list(judgement.reasons) + list(bugs(judgement)) + list(lost_versions(result.outcome)) +
-         how_to_repeat(result.command);
+  return text + list(verdict::caveats_of(result.scenario)) + list(judgement.reasons) + list(bugs(judgement)) +
+         list(lost_versions(result.outcome)) + how_to_repeat(result.command);
 }
 
 std::string section(const Missing& missing) {

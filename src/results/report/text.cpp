@@ -18,6 +18,7 @@
 #include "results/report/loss_words.hpp"
 #include "results/report/report.hpp"
 #include "results/report/result_tables.hpp"
+#include "results/verdict/caveats.hpp"
 #include "results/verdict/rates.hpp"
 #include "results/verdict/unchecked.hpp"
 
@@ -311,6 +312,13 @@ std::string outside_of_checks(const scenario::Scenario& scenario, const TextStyl
   return text.empty() ? "" : fmt::format("\n  !  {}\n", wrapped(text, 5, style.width));
 }
 
+std::string caveats(const scenario::Scenario& scenario, const TextStyle& style) {
+  std::string text;
+  for (const std::string& caveat : verdict::caveats_of(scenario))
+    text += fmt::format("  !  {}\n", wrapped(caveat, 5, style.width));
+  return text;
+}
+
 std::string expectations(const verdict::Judgement& judgement, const TextStyle& style) {
   return judgement.expectations.empty() ? ""
                                         : '\n' + expectations_of(judgement, style).text("  ", style.width);
@@ -344,8 +352,8 @@ std::string to_text(const Result& result, const TextStyle& style) {
   return heading(result, style) +
          fmt::format("  verdict: {}{}\n", coloured(verdict, verdict::to_string(verdict), style),
                      expects_nothing ? "; the scenario has no expectations" : "") +
-         expectations(result.judgement, style) + reasons(result.judgement, style) +
-         first_crash(result.outcome) + warnings(result.outcome, style) +
+         caveats(result.scenario, style) + expectations(result.judgement, style) +
+         reasons(result.judgement, style) + first_crash(result.outcome) + warnings(result.outcome, style) +
          outside_of_checks(result.scenario, style) + '\n' + figures(result, style) + faults(result, style) +
          lost(result.outcome, style) + repeats(result.outcome, style);
 }

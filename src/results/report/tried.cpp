@@ -134,6 +134,7 @@ std::string to_json(const Tried& tried) {
        {"failure", first == nullptr ? nlohmann::ordered_json() : failure_object(*first)},
        {"failures", failures},
        {"warnings", warnings},
+       {"caveats", summary.caveats},
        {"coverage", tried.record ? coverage_object(summary) : nlohmann::ordered_json()},
        {"tested",
         {{"faults", record::counts_of(summary.counts, Of::fault)},
@@ -151,6 +152,7 @@ std::string to_markdown(const Tried& tried) {
   const record::Summary& summary = tried.summary;
   std::string text = fmt::format("### {}: {}\n\n", markdown_text(printable(summary.identity.program)),
                                  verdict::to_string(summary.verdict));
+  for (const std::string& caveat : summary.caveats) text += markdown_text(printable(caveat)) + ".\n\n";
   Table rows({{"test", Align::left}, {"result", Align::left}, {"what was seen", Align::left}});
   for (const record::Line& line : summary.lines)
     rows.add({printable(line.test), word_of_end(line.end), printable(line.text)});

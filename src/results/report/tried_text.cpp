@@ -73,7 +73,10 @@ std::string table_of_signatures(std::vector<record::Bug> bugs, const TextStyle& 
     add_place(bug.example, "");
     if (bug.example.may_shrink) text += indent + "`hearsay shrink` may find a smaller run\n";
     for (const record::Example& each : more)
-      add_place(each, fmt::format("other steps, in \"{}\": ", each.test));
+      add_place(each, fmt::format(
+                          "other steps{}, in \"{}\": ",
+                          each.signature == bug.example.signature ? "" : " for " + printable(each.signature),
+                          each.test));
   }
   return text;
 }
@@ -140,8 +143,11 @@ std::string summary_of(const record::Summary& summary, const TextStyle& style, c
   if (!summary.bugs.empty()) text += '\n' + table_of_signatures(summary.bugs, style);
   if (!keep.empty()) text += '\n' + line_of_command("to keep it as a regression test: ", keep, style);
   if (!repeat.empty()) text += '\n' + line_of_command("to reproduce this search: ", repeat, style);
-  return fmt::format("{}\n{}{}\nVerdict: {}\n", text, counts_of_lines(summary),
-                     wrapped(sentence_of_verdict(summary), 0, style.width),
+  std::string caveats;
+  for (const std::string& caveat : summary.caveats)
+    caveats += wrapped(printable(caveat) + '.', 0, style.width) + '\n';
+  return fmt::format("{}\n{}{}\n{}Verdict: {}\n", text, counts_of_lines(summary),
+                     wrapped(sentence_of_verdict(summary), 0, style.width), caveats,
                      coloured(summary.verdict, verdict::to_string(summary.verdict), style));
 }
 

@@ -6,6 +6,7 @@
 #include "base/rounded.hpp"
 #include "base/shown.hpp"
 #include "base/units.hpp"
+#include "results/verdict/caveats.hpp"
 #include "results/verdict/demand.hpp"
 #include "results/verdict/during.hpp"
 #include "results/verdict/evidence.hpp"
@@ -106,6 +107,8 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
     judgement.reasons.push_back("not all was judged: " + why_no_version(outcome));
   if (outcome.programs && !outcome.programs->filter_error.empty())
     judgement.reasons.push_back("not all was judged: " + outcome.programs->filter_error);
+  if (std::string why = why_nothing_is_checked(scenario); !why.empty())
+    judgement.reasons.push_back(std::move(why));
   const bool has_whole_run =
       scenario::is_regression_test(scenario) && accept_known_failures(scenario, outcome, judgement);
   if (outcome.programs && outcome.programs->unjudged_steps > 0 && !has_whole_run)

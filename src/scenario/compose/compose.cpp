@@ -10,7 +10,9 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "scenario/compose/build.hpp"
 #include "scenario/compose/mounts.hpp"
+#include "scenario/compose/networks.hpp"
 #include "scenario/compose/service.hpp"
 #include "scenario/deployment_reader.hpp"
 #include "scenario/programs.hpp"
@@ -54,13 +56,16 @@ class Translation {
     for (const Yaml& service : project_["services"].items) add(service);
     if (services_.empty()) fail(where, "no service is left to run");
     for (const Service& service : services_) add_names_of(service);
+    add_names_with_networks();
     Array groups;
     for (const Service& service : services_) groups.push_back({service.yaml->where, group_for(service)});
+    std::vector<const Yaml*> written(services_.size());
+    std::ranges::transform(services_, written.begin(), &Service::yaml);
     Table nodes;
     nodes.set("group", std::move(groups), where)
         .set("names", names(), where)
         .set("member", false, where)
-        .set_text("subnet", subnet(), where)
+        .set("subnet", subnet_of(written, nodes_, project_, ignored_), where)
         .set_text("start_within", "5m", where);
     Table tree;
     tree.set("cluster", Table().set("nodes", std::int64_t{nodes_}, where), where).set("nodes", nodes, where);
@@ -100,6 +105,8 @@ class Translation {
     if (nodes_ > kMostProcesses)
       fail(service.where, fmt::format("at most {} containers are possible", kMostProcesses));
     for (const ServiceMount& mount : services_.back().mounts) users_[mount.source] += services_.back().count;
+    if (std::ranges::any_of(services_.back().mounts, &ServiceMount::is_read_only))
+      ignored_.insert(":ro of volumes");
   }
 
   const Service* find(std::string_view name) const {
@@ -136,6 +143,21 @@ class Translation {
     }
   }
 
+  void add_names_with_networks() {
+    constexpr std::size_t kMostNames = 1'000;
+    for (const Service& service : services_) add_name(service.yaml->key, service);
+    const std::map<std::string, std::set<NodeId>> plain = names_;
+    for (const Service& service : services_)
+      for (const std::string& domain : domains_of(*service.yaml, project_))
+        for (const auto& [name, nodes] : plain) {
+          const auto own = nodes.lower_bound(service.first);
+          const auto end = nodes.lower_bound(service.first + service.count);
+          if (const std::string whole = lower_case(fmt::format("{}.{}", name, domain));
+              own != end && names_.size() < kMostNames && domain_name().read({{}, Text{whole, {}}}).value)
+            names_[whole].insert(own, end);
+        }
+  }
+
   /// The name of a service is that of its group already.
   Table names() const {
     const Location& where = project_["services"].where;
@@ -149,18 +171,6 @@ class Translation {
       all.set(name, std::move(ids), where);
     }
     return all;
-  }
-
-  /// The first fixed address decides. Without one, the network is the one that Docker would choose first.
-  std::string subnet() const {
-    for (const Service& service : services_)
-      for (const Yaml& network : (*service.yaml)["networks"].items) {
-        if (!network["ipv4_address"]) continue;
-        for (const Yaml& range : list_of(project_["networks"][network.key]["ipam"]["config"]))
-          if (range["subnet"].text.find('.') != std::string::npos) return range["subnet"].text;
-        return network["ipv4_address"].text + "/16";
-      }
-    return "172.18.0.0/16";
   }
 
   static std::string hostname_for(const Service& service) {
@@ -190,9 +200,22 @@ class Translation {
     return all;
   }
 
-  Table group_for(const Service& service) const {
+  /// Another service may build its image, even one that does not run.
+  const Yaml& build_for(const Yaml& service) const {
+    const auto tagged = [this](const Yaml& each) {
+      const std::string name = image_of(each, project_);
+      return name.find(':', name.rfind('/') + 1) == std::string::npos ? name + ":latest" : name;
+    };
+    for (const Yaml& other : project_["services"].items)
+      if (!service["build"] && other["build"] && tagged(other) == tagged(service)) return other["build"];
+    return service["build"];
+  }
+
+  Table group_for(const Service& service) {
     const Yaml& yaml = *service.yaml;
     Table container = container_of_service(yaml, project_);
+    if (const Yaml& build = build_for(yaml))
+      container.set("build", build_of(build, project_, ignored_), build.where);
     Array mounts;
     for (ServiceMount mount : service.mounts) {
       if (!mount.source.empty() && users_.at(mount.source) > 1)
@@ -217,15 +240,10 @@ class Translation {
 
   /// Returns a sentence on the first two services that share no network. It is empty if there are none.
   std::string note_on_networks() const {
-    const auto networks_of = [](const Service& service) {
-      std::vector<std::string> all;
-      for (const Yaml& network : entries_of((*service.yaml)["networks"])) all.push_back(network.key);
-      return all.empty() ? std::vector<std::string>{"default"} : all;
-    };
     for (const Service& one : services_)
       for (const Service& other : services_)
-        if (const std::vector<std::string> own = networks_of(one);
-            std::ranges::find_first_of(own, networks_of(other)) == own.end())
+        if (const std::vector<std::string> own = networks_of(*one.yaml);
+            std::ranges::find_first_of(own, networks_of(*other.yaml)) == own.end())
           return fmt::format("{} and {} share no network, but they reach each other in Hearsay",
                              one.yaml->key, other.yaml->key);
     return "";

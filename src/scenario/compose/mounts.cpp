@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/text.hpp"
+#include "scenario/pattern.hpp"
 #include "scenario/types.hpp"
 
 namespace hearsay::scenario::compose {
@@ -77,7 +78,10 @@ ServiceMount given_file(const Yaml& entry, const std::string& kind, const fs::pa
 
 std::vector<ServiceMount> mounts_of(const Yaml& service, const Project& project) {
   std::vector<ServiceMount> all;
-  for (const Yaml& entry : list_of(service["volumes"])) all.push_back(volume_of(entry, project));
+  static const Pattern read_only("[:,]ro(?:,|$)");
+  for (const Yaml& entry : list_of(service["volumes"]))
+    all.emplace_back(volume_of(entry, project)).is_read_only =
+        read_only.is_in(entry.text) || is_true(entry["read_only"]);
   for (const Yaml& entry : list_of(service["tmpfs"]))
     all.push_back({mount_at(text_of(entry).substr(0, entry.text.find(':')), entry.where)
                        .written.set("temporary", true, entry.where)});

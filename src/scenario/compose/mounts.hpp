@@ -12,6 +12,7 @@ namespace hearsay::scenario::compose {
 struct ServiceMount {
   Table written;
   std::string source = {};  ///< It names a folder that other containers may have, too. It may be empty.
+  bool is_read_only = false;
 };
 
 /// Throws InputError.

@@ -30,7 +30,10 @@ Project::Project(const std::string& text, const std::filesystem::path& path, Rea
     of_file_ = variables_in(read_(folder_ / ".env", {path.string()}), folder_ / ".env",
                             [this](const std::string& name) { return variable(name); });
   for (Yaml& part : root_.items)
-    if (!part.key.starts_with("x-")) interpolate(part);
+    if (part.key == "name") interpolate(part);
+  of_file_["COMPOSE_PROJECT_NAME"] = name();
+  for (Yaml& part : root_.items)
+    if (part.key != "name" && !part.key.starts_with("x-")) interpolate(part);
 }
 
 void Project::interpolate(Yaml& value) {

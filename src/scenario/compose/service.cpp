@@ -20,15 +20,6 @@ std::vector<std::string> arguments_in(const Yaml& value) {
   return words;
 }
 
-/// A file with an image lies beside the compose file, as any other file that it names.
-std::string image_of(const Yaml& service, const Project& project) {
-  const std::string& name = text_of(service["image"]);
-  const std::filesystem::path file = project.path_of(name);
-  std::error_code error;
-  const bool is_file = name.find('.') != std::string::npos && std::filesystem::is_regular_file(file, error);
-  return is_file && file != std::filesystem::path(name).lexically_normal() ? file.string() : name;
-}
-
 /// Compose reads a value without quotes as a number or a truth value, and writes that in its usual form.
 std::string value_of_variable(const Yaml& entry) {
   static const Pattern truth("^(?:True|TRUE|False|FALSE)$");
@@ -96,13 +87,14 @@ std::string literal_word(const std::string& word) {
 
 void check_keys_of(const Yaml& service, std::set<std::string>& ignored) {
   static const Pattern read(
-      "^(?:x-.*|image|entrypoint|command|environment|env_file|user|working_dir|hostname|domainname|container_"
+      "^(?:x-.*|image|build|entrypoint|command|environment|env_file|user|working_dir|hostname|domainname|"
+      "container_"
       "name|volumes|"
       "tmpfs|configs|secrets|restart|scale|deploy|profiles|init|links|extra_hosts|networks|depends_on|"
       "healthcheck|"
       "stop_signal|stop_grace_period)$");
   static const Pattern harmless(
-      "^(?:build|ports|expose|labels?(?:_file)?|annotations|logging|mem\\w*|cpu\\w*|blkio_config|oom_\\w+|"
+      "^(?:ports|expose|labels?(?:_file)?|annotations|logging|mem\\w*|cpu\\w*|blkio_config|oom_\\w+|"
       "pids_limit|"
       "shm_size|ulimits|cap_add|cap_drop|privileged|security_opt|read_only|group_add|sysctls|tty|stdin_open|"
       "attach|"
@@ -127,18 +119,23 @@ void check_keys_of(const Yaml& service, std::set<std::string>& ignored) {
     if (entry.key != "replicas" && entry.key != "restart_policy") ignored.insert("deploy." + entry.key);
 }
 
+/// A file with an image lies beside the compose file, as any other file that it names.
+std::string image_of(const Yaml& service, const Project& project) {
+  if (!service["image"]) return lower_case(project.name() + '-' + service.key);
+  const std::string& name = text_of(service["image"]);
+  const std::filesystem::path file = project.path_of(name);
+  std::error_code error;
+  const bool is_file = name.find('.') != std::string::npos && std::filesystem::is_regular_file(file, error);
+  return is_file && file != std::filesystem::path(name).lexically_normal() ? file.string() : name;
+}
+
 Table group_of_service(const Yaml& service, const Project& project) {
   if (!service["image"] && !service["build"])
     fail(service.where, fmt::format("the service {} has no \"image\"", quote(service.key)));
-  if (!service["image"])
-    fail(service["build"].where,
-         fmt::format(
-             "Hearsay builds no images. Give the service {} a name in \"image\", such as {}-{}, and run "
-             "`docker compose build` first",
-             quote(service.key), project.name(), service.key));
   Table group;
   group.set_text("name", service.key, service.where)
-      .set_text("image", image_of(service, project), service["image"].where)
+      .set_text("image", image_of(service, project),
+                service["image"] ? service["image"].where : service.where)
       .set("member", true, service.where);
   if (const std::string policy = restart_policy_of(service); !policy.empty())
     group.set_text("restart", policy, service.where);

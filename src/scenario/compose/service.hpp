@@ -14,6 +14,9 @@ namespace hearsay::scenario::compose {
 /// InputError.
 void check_keys_of(const Yaml& service, std::set<std::string>& ignored);
 
+/// Returns the name of its image. Without "image", that is the name which Compose gives to its build.
+std::string image_of(const Yaml& service, const Project& project);
+
 /// Returns the keys of its group, and those of its container that need no other service.
 Table group_of_service(const Yaml& service, const Project& project);
 Table container_of_service(const Yaml& service, const Project& project);

@@ -24,7 +24,9 @@ class YamlParser {
     quiet.fp = nullptr;
     errors_.reset(fy_diag_create(&quiet));
     fy_diag_set_collect_errors(errors_.get(), true);
-    const fy_parse_cfg options = {nullptr, FYPCF_QUIET, nullptr, errors_.get()};
+    // NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange): the values are flags
+    const auto flags = static_cast<fy_parse_cfg_flags>(FYPCF_QUIET | FYPCF_SLOPPY_FLOW_INDENTATION);
+    const fy_parse_cfg options = {nullptr, flags, nullptr, errors_.get()};
     parser_.reset(fy_parser_create(&options));
     if (!parser_ || fy_parser_set_string(parser_.get(), text.data(), text.size()) != 0) refuse();
   }

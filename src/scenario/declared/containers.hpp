@@ -53,6 +53,23 @@ struct ContainerKeys : KeysOfTable {
       add("depends_on", R"(a table of "started", "healthy" or "completed", such as { seed = "healthy" })",
           {"the groups for which its first start waits", "none"});
   DeclaredKey mounts = add_table("mounts", "nodes.container.mounts");
+  DeclaredKey build = add_table("build", "nodes.container.build");
+  TypedKey<std::string> recognized = add(
+      "recognized", plain_text("serf"),
+      {R"(the known server that the first run has found; a pass then needs "members" or "read")", "none"});
+};
+
+struct BuildKeys : KeysOfTable {
+  BuildKeys() : KeysOfTable("nodes.container.build") {}
+
+  TypedKey<std::string> context =
+      add("context", plain_text("."), {"the folder or URL from which Docker or Podman builds the image", ""});
+  TypedKey<std::string> dockerfile = add("dockerfile", plain_text("test.Dockerfile"),
+                                         {"the Dockerfile; its path begins at the context", "Dockerfile"});
+  TypedKey<std::string> text =
+      add("text", literal_text(), {"the text of the Dockerfile, in the place of a file", "none"});
+  TypedKey<std::vector<std::string>> args =
+      add("args", literal_words(), {"further options of `docker build`", "none"});
 };
 
 struct MountKeys : KeysOfTable {

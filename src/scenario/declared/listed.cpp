@@ -69,6 +69,7 @@ std::vector<ListedTable> listed_tables(const Known& known) {
   }
   add_table(declared<ContainerKeys>());
   add_table(declared<MountKeys>());
+  add_table(declared<BuildKeys>());
   add_table(declared<RequestKeys>());
   add_table(declared<ClientsKeys>());
   add_table(declared<GossipKeys>());

@@ -82,8 +82,12 @@ struct NodesKeys : KeysOfTable {
       add("durable", yes_or_no(),
           {"false: only the versions that clients write after the last kill, stop or restart are judged",
            "true; for try, only with --crash"});
-  TypedKey<std::int64_t> date =
-      add("date", date_of_start(), {"what the clocks of the nodes show at the start, in UTC", "2026-01-01"});
+  TypedKey<bool> build =
+      add("build", yes_or_no(), {"whether Docker or Podman builds the services that have \"build\"", "true"});
+  TypedKey<std::int64_t> date = add("date", date_of_start(),
+                                    {"what the clocks of the nodes show at the start, in UTC; \"mounts\" "
+                                     "begins after the newest mounted file",
+                                     "2026-01-01; for a compose file, \"mounts\""});
   TypedKey<std::int64_t> port =
       add("port", whole_number(1, kHighestPort, 8000),
           {.meaning = "the program is a server, and takes requests of clients on this port",
@@ -141,6 +145,15 @@ struct NodesKeys : KeysOfTable {
        .fallback = "none",
        .holds = "request",
        .variant = "members",
+       .is_of_servers = true,
+       .may_differ = true});
+  DeclaredKey login = add(
+      "login", R"(a table with send and match, such as { send = "AUTH secret\r\n", match = '^\+OK' })",
+      {.meaning =
+           "what each request with \"send\" sends first; its own answer begins after the line that matches",
+       .fallback = "none",
+       .holds = "request",
+       .variant = "login",
        .is_of_servers = true,
        .may_differ = true});
   DeclaredKey identity = add(

@@ -23,7 +23,8 @@ Address Directory::address(std::size_t machine, std::uint16_t port) const {
   const auto own = static_cast<std::uint32_t>(machine + 1);
   if (!subnet_) return Address::of_number(127U << 24 | (1 + moves_[machine] % kNetworks) << 8 | own, port);
   const auto all = static_cast<std::uint32_t>(size());
-  std::uint32_t number = subnet_->first + own + all * (moves_[machine] % (subnet_->capacity() / all));
+  std::uint32_t number =
+      subnet_->first + subnet_->skipped + own + all * (moves_[machine] % (subnet_->capacity() / all));
   for (const auto& [fixed, owner] : fixed_) {
     if (owner == machine) return Address::of_number(fixed, port);
     if (fixed <= number) ++number;
@@ -58,8 +59,8 @@ std::optional<std::size_t> Directory::machine_at(const Address& address) const {
   if (!subnet_) return address.ip.back() > size() ? std::nullopt : std::optional(address.ip.back() - 1U);
   for (std::size_t machine = 0; !fixed_.empty() && machine < size(); ++machine)
     if (this->address(machine).ip == address.ip) return machine;
-  if (!fixed_.empty()) return {};
-  const std::size_t place = address.number() - subnet_->first - 1;
+  if (!fixed_.empty() || address.number() <= subnet_->first + subnet_->skipped) return {};
+  const std::size_t place = address.number() - subnet_->first - subnet_->skipped - 1;
   return place / size() > moves_[place % size()] ? std::nullopt : std::optional(place % size());
 }
 
@@ -87,7 +88,7 @@ std::optional<std::size_t> Directory::machine_in(std::string_view text) const {
     best = machine;
     longest = word.size();
   };
-  const bool may_be_address = !text.empty() && text.front() == '1';  // as all private ones
+  const bool may_be_address = !text.empty() && std::isdigit(static_cast<unsigned char>(text.front())) != 0;
   for (std::size_t machine = 0; may_be_address && machine < size() && !best; ++machine)
     consider(address(machine).ip_text(), machine);
   if (best) return best;

@@ -1,0 +1,96 @@
+#include "describing/image_choice.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "base/errors.hpp"
+#include "base/unicode.hpp"
+#include "programs/container.hpp"
+#include "programs/host/private_paths.hpp"
+#include "programs/images/build.hpp"
+#include "programs/images/image.hpp"
+#include "scenario/compose/service.hpp"
+#include "scenario/fault_writer.hpp"
+#include "scenario/groups.hpp"
+
+namespace hearsay::describing {
+namespace {
+
+/// All builds come first, since a service may use the image of a later one. Returns why an image is not
+/// built, by its name.
+std::map<std::string, std::string> build_all(const scenario::Scenario& read) {
+  std::map<std::string, std::string> unbuilt;
+  for (const NodeId node : nodes_with_images(read))
+    if (const scenario::Container& own = container_of(read, node);
+        own.build && !images::has_pin(own.image) && !unbuilt.contains(own.image))
+      if (std::string why = read.programs.builds_images ? images::build_image(own.image, *own.build)
+                                                        : "\"build\" in [nodes] is false";
+          !why.empty())
+        unbuilt[own.image] = std::move(why);
+  return unbuilt;
+}
+
+const images::Image& image_for(const scenario::Container& container, const std::string& why_unbuilt) try {
+  return images::image_named(container.image);
+} catch (const CannotRun& error) {
+  if (why_unbuilt.empty()) throw;
+  throw CannotRun(
+      fmt::format("{}. Hearsay did not build it, since {}", error.what(), printable(why_unbuilt)));
+}
+
+/// Returns what follows the name of the image in a caveat, or an empty text.
+std::string doubt_of(const scenario::Container& container, const images::Image& image,
+                     const std::string& why_unbuilt) {
+  static std::set<std::string> chosen;  // A command may read a description again that it has completed.
+  if (!images::has_pin(container.image)) {
+    chosen.insert(image.pinned());
+    if (!why_unbuilt.empty())
+      return "may be older than its code. Hearsay did not build it, since " + why_unbuilt;
+    return image.why_cached.empty() ? ""
+                                    : "may be old. Hearsay takes the cached copy, since " + image.why_cached;
+  }
+  if (chosen.contains(image.pinned())) return "";
+  constexpr std::string_view kRemedy = R"(remove "#sha256:…" from each "image" in the scenario)";
+  if (images::is_replaced(image))
+    return fmt::format("has changed, but this scenario runs the earlier image. To run the new one, {}",
+                       kRemedy);
+  return container.build
+             ? fmt::format("is pinned, so it lacks your later edits. To build and run those, {}", kRemedy)
+             : "";
+}
+
+void add_healthcheck_of(const images::Image& image, scenario::Table& service) {
+  const scenario::Node invariant = scenario::compose::invariant_of_health(image.healthcheck, {image.name});
+  if (invariant.as<bool>() == nullptr)
+    service.table_at("invariants").set_missing(std::string(scenario::kHealthcheck), invariant.value);
+}
+
+}  // namespace
+
+Completion with_images(scenario::Table tree, const scenario::Scenario& read) {
+  host::PrivatePaths::check_for_images();
+  std::map<std::string, std::string> unbuilt = build_all(read);
+  std::set<std::string> caveats;
+  for (const NodeId node : nodes_with_images(read)) {
+    const scenario::Container& container = container_of(read, node);
+    const images::Image& image = image_for(container, unbuilt[container.image]);
+    if (const std::string doubt = doubt_of(container, image, unbuilt[container.image]); !doubt.empty())
+      caveats.insert(printable(fmt::format("The image {} {}", image.name, doubt)));
+    scenario::Table& service = table_of_node(tree, read, node);
+    (service.find("image") != nullptr ? service : tree.table_at("nodes")).find("image")->node.value =
+        scenario::node_of(image.pinned()).value;
+    if (container.needs_first_run) add_healthcheck_of(image, service);
+  }
+  return {.tree = std::move(tree), .caveats = {caveats.begin(), caveats.end()}};
+}
+
+HasProgram programs_of_images(const scenario::Scenario& read) {
+  return [&read](NodeId node, const std::string& program) {
+    return programs::Container(scenario::server_of(read.programs, node), "").has_program(program);
+  };
+}
+
+}  // namespace hearsay::describing

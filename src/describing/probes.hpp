@@ -1,0 +1,38 @@
+// Finds out how the containers of a known server can be asked: on which ports, and with which password.
+//
+// A description in scenarios/servers/images has two lists for that:
+//
+// [[probe]]        `request` must succeed on the port that stands for the usual `port`. Else the node gets no
+//                  request to that port, or with `for`, none of those keys. `value` names what its pattern
+//                  finds.
+// [[credentials]]  `find` has a pattern for each value, such as a password. The other keys belong to [nodes].
+//
+// A probe says nothing about the state of the cluster. So a check whose probes succeed is always kept.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "describing/services.hpp"
+#include "runner/runner.hpp"
+
+namespace hearsay::describing {
+
+/// How one node can be asked.
+struct Access {
+  std::map<std::int64_t, std::int64_t> ports =
+      {};                              ///< It has the node's own port for each usual one that answers.
+  std::set<std::string> refused = {};  ///< These keys of [nodes] do not work on it.
+  scenario::Table keys = {};           ///< It needs these keys of [nodes], such as "login" and "values".
+  bool needs_credentials = false;
+};
+
+/// Probes these nodes, in one short run for each guess of the credentials. Throws CannotRun.
+std::map<NodeId, Access> probe(runner::Runner& runner, const scenario::Table& tree,
+                               const scenario::Scenario& read, const scenario::Table& shipped,
+                               const std::vector<NodeId>& nodes, const Services& services);
+
+}  // namespace hearsay::describing

@@ -1,0 +1,79 @@
+#include "programs/images/build.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <fstream>
+#include <map>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "programs/host/folder.hpp"
+#include "programs/images/image.hpp"
+#include "programs/images/sources.hpp"
+#include "programs/images/tool.hpp"
+
+namespace hearsay::images {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string end_of_output(std::string_view output) {
+  constexpr std::size_t kMostBytes = 2'000;
+  if (output.size() > kMostBytes) {
+    output.remove_prefix(output.size() - kMostBytes);
+    output.remove_prefix(output.find('\n') + 1);
+  }
+  return printable(trimmed(output), "\n\t");
+}
+
+fs::path dockerfile_of(const scenario::ImageBuild& build) {
+  const fs::path context = build.context;
+  if (!build.dockerfile.empty()) return context / build.dockerfile;
+  for (const char* const name : {"Dockerfile", "dockerfile", "Containerfile"})
+    if (std::error_code error; fs::exists(context / name, error)) return context / name;
+  return context / "Dockerfile";
+}
+
+/// Podman keeps a healthcheck only in Docker's format.
+void build_with(const std::string& engine, const std::string& name, const scenario::ImageBuild& build) {
+  const bool is_remote = scenario::ImageBuild::is_remote(build.context);
+  const host::Folder scratch;
+  const std::string file = build.text  ? scratch.path() + "/Dockerfile"
+                           : is_remote ? build.dockerfile
+                                       : fs::absolute(dockerfile_of(build)).string();
+  if (build.text) std::ofstream(file) << *build.text;
+  std::vector<std::string> words = {engine, "build", "--tag", name};
+  if (engine == "podman") words.emplace_back("--format=docker");
+  if (!file.empty()) words.insert(words.end(), {"--file", file});
+  words.insert(words.end(), build.options.begin(), build.options.end());
+  words.push_back(is_remote ? build.context : fs::absolute(build.context).string());
+  fmt::print(stderr, "building {} with {}\n", printable(name), engine);
+  if (const ToolResult result = run_tool(words, ToolUse::build); !result.has_succeeded)
+    throw CannotRun(
+        fmt::format("{} cannot build {}. To test an image that exists already, add --set nodes.build=false. "
+                    "The build ends with:\n{}",
+                    engine, printable(name), end_of_output(result.output)));
+}
+
+}  // namespace
+
+std::string build_image(const std::string& name, const scenario::ImageBuild& build) {
+  static std::map<std::string, scenario::ImageBuild> built;
+  if (built.contains(name) && built.at(name) == build) return "";
+  if (file_named(name)) return "its name is that of a file";
+  const fs::path needed = build.text ? fs::path(build.context) : dockerfile_of(build);
+  if (std::error_code error; !scenario::ImageBuild::is_remote(build.context) && !fs::exists(needed, error))
+    return needed.lexically_normal().string() + " is missing";
+  for (const char* const engine : {"docker", "podman"})
+    if (run_tool({engine, "info"}).has_succeeded) {
+      build_with(engine, name, build);
+      built[name] = build;
+      forget_image(name);
+      return "";
+    }
+  return "neither Docker nor Podman answers";
+}
+
+}  // namespace hearsay::images

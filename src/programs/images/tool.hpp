@@ -1,0 +1,25 @@
+// Runs Docker, Podman or skopeo. If one is silent for ten seconds, a line on standard error names it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace hearsay::images {
+
+enum class ToolUse : std::uint8_t {
+  question,  ///< It may take two minutes.
+  download,  ///< Its standard output goes to our standard error.
+  build,     ///< Its standard error is part of its output.
+};
+
+struct ToolResult {
+  bool is_installed = false;
+  bool has_succeeded = false;
+  std::string output = {};
+  std::string complaint = {};  ///< It is the last line of standard error.
+};
+
+ToolResult run_tool(std::vector<std::string> words, ToolUse use = ToolUse::question);
+
+}  // namespace hearsay::images

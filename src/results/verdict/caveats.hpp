@@ -1,0 +1,18 @@
+// What a verdict on containers does not cover.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "scenario/scenario.hpp"
+
+namespace hearsay::verdict {
+
+/// Returns the sentences that stand beside the verdict.
+std::vector<std::string> caveats_of(const scenario::Scenario& scenario);
+
+/// A known server does not pass unless its members or its data are checked. This says what to add, or is
+/// empty.
+std::string why_nothing_is_checked(const scenario::Scenario& scenario);
+
+}  // namespace hearsay::verdict

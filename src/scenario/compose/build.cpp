@@ -1,0 +1,74 @@
+#include "scenario/compose/build.hpp"
+
+#include <fmt/format.h>
+
+#include <map>
+
+#include "scenario/container.hpp"
+
+namespace hearsay::scenario::compose {
+namespace {
+
+/// Returns the entries of a map, or of a list of NAME=value. A name alone takes the caller's value.
+Variables assignments_in(const Yaml& written, const Project& project) {
+  Variables all;
+  for (const Yaml& entry : entries_of(written)) {
+    const std::size_t sign = entry ? std::string::npos : entry.key.find('=');
+    const std::optional<std::string> value = entry                       ? text_of(entry)
+                                             : sign != std::string::npos ? entry.key.substr(sign + 1)
+                                                                         : project.variable(entry.key);
+    if (value) all[entry.key.substr(0, sign)] = *value;
+  }
+  return all;
+}
+
+std::string context_at(const std::string& written, const Project& project) {
+  return ImageBuild::is_remote(written) ? written : project.path_of(written.empty() ? "." : written).string();
+}
+
+std::string secret_option(const Yaml& entry, const Project& project) {
+  const std::string& name = text_of(entry.is == Yaml::Is::map ? entry["source"] : entry);
+  const Yaml& given = project["secrets"][name];
+  return fmt::format("id={},{}", entry["target"] ? entry["target"].text : name,
+                     given["file"] ? "src=" + project.path_of(given["file"].text).string()
+                                   : "env=" + given["environment"].text);
+}
+
+}  // namespace
+
+Table build_of(const Yaml& build, const Project& project, std::set<std::string>& ignored) {
+  Table written;
+  written.set_text("context",
+                   context_at(build.is == Yaml::Is::map ? build["context"].text : text_of(build), project),
+                   build.where);
+  Array options;
+  const auto add = [&](std::string_view option, const std::string& value) {
+    options.push_back({build.where, Text{fmt::format("--{}={}", option, value), build.where}});
+  };
+  for (const Yaml& entry : build.items) {
+    if (!entry || entry.key == "context") continue;
+    if (entry.key == "dockerfile" || entry.key == "dockerfile_inline") {
+      written.set_text(entry.key == "dockerfile" ? "dockerfile" : "text", text_of(entry), entry.where);
+    } else if (entry.key == "target" || entry.key == "network") {
+      add(entry.key, text_of(entry));
+    } else if (entry.key == "no_cache" || entry.key == "pull") {
+      if (is_true(entry)) add(entry.key == "pull" ? "pull" : "no-cache", "true");
+    } else if (entry.key == "args") {
+      for (const auto& [name, value] : assignments_in(entry, project))
+        add("build-arg", fmt::format("{}={}", name, value));
+    } else if (entry.key == "additional_contexts") {
+      for (const auto& [name, value] : assignments_in(entry, project))
+        add("build-context", name + '=' + context_at(value, project));
+    } else if (entry.key == "secrets") {
+      for (const Yaml& each : list_of(entry)) add("secret", secret_option(each, project));
+    } else if (entry.key == "ssh") {
+      for (const Yaml& each : entries_of(entry)) add("ssh", each ? each.key + '=' + each.text : each.key);
+    } else {
+      ignored.insert("build." + entry.key);
+    }
+  }
+  if (!options.empty()) written.set("args", std::move(options), build.where);
+  return written;
+}
+
+}  // namespace hearsay::scenario::compose

@@ -1,0 +1,76 @@
+#include "scenario/compose/networks.hpp"
+
+#include <algorithm>
+
+#include "scenario/container_reader.hpp"
+#include "scenario/deployment_reader.hpp"
+
+namespace hearsay::scenario::compose {
+namespace {
+
+/// Returns the first entry for IPv4 in the "ipam" of a network, or a null.
+Yaml pool_of(const std::string& network, const Project& project) {
+  for (const Yaml& pool : list_of(project["networks"][network]["ipam"]["config"]))
+    if (pool["subnet"].text.find('.') != std::string::npos) return pool;
+  return {};
+}
+
+/// Containers begin in "ip_range". The gateway has the first address there, unless the file gives it another
+/// one.
+std::uint32_t skipped_in(const Subnet& subnet, const Yaml& pool, NodeId nodes) {
+  const std::uint32_t first =
+      std::max(subnet_in(pool["ip_range"].text).value_or(subnet).first, subnet.first + 1);
+  const std::uint32_t gateway =
+      fixed_address().read({{}, Text{pool["gateway"].text, {}}}).value.value_or(first);
+  const std::uint32_t skipped =
+      (gateway >= first && gateway < first + 2 * nodes ? gateway : first - 1) - subnet.first;
+  return std::min(skipped, subnet.capacity() - std::min(subnet.capacity(), nodes));
+}
+
+Table written_subnet(const std::string& network, const Yaml& pool, NodeId nodes) {
+  const std::optional<Subnet> subnet = subnet_in(network);
+  return Table()
+      .set_text("network", network)
+      .set("skip", std::int64_t{subnet ? skipped_in(*subnet, pool, nodes) : 0});
+}
+
+}  // namespace
+
+std::vector<std::string> networks_of(const Yaml& service) {
+  std::vector<std::string> all;
+  for (const Yaml& network : entries_of(service["networks"])) all.push_back(network.key);
+  return all.empty() ? std::vector<std::string>{"default"} : all;
+}
+
+std::set<std::string> domains_of(const Yaml& service, const Project& project) {
+  std::set<std::string> all;
+  for (const std::string& key : networks_of(service)) {
+    const Yaml& network = project["networks"][key];
+    const Yaml& name = network["name"] ? network["name"] : network["external"]["name"];
+    all.insert({key, name ? name.text : project.name() + '_' + key});
+  }
+  return all;
+}
+
+/// The first fixed address decides, or else the first network with a subnet. That must have room for a new
+/// address of each node.
+Table subnet_of(const std::vector<const Yaml*>& services, NodeId nodes, const Project& project,
+                std::set<std::string>& ignored) {
+  for (const Yaml* service : services)
+    for (const Yaml& network : (*service)["networks"].items)
+      if (const Yaml& fixed = network["ipv4_address"]) {
+        const Yaml pool = pool_of(network.key, project);
+        return written_subnet(pool ? pool["subnet"].text : fixed.text + "/16", pool, nodes);
+      }
+  for (const Yaml* service : services)
+    for (const std::string& network : networks_of(*service)) {
+      const Yaml pool = pool_of(network, project);
+      const std::optional<Subnet> subnet = subnet_in(pool["subnet"].text);
+      if (subnet && subnet->capacity() - skipped_in(*subnet, pool, nodes) >= 2 * nodes)
+        return written_subnet(pool["subnet"].text, pool, nodes);
+      if (pool) ignored.insert("the subnet " + pool["subnet"].text);
+    }
+  return written_subnet(kUsualSubnet, {}, nodes);
+}
+
+}  // namespace hearsay::scenario::compose

@@ -1,0 +1,77 @@
+#include "scenario/mount_date.hpp"
+
+#include <fmt/chrono.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <ctime>
+#include <filesystem>
+
+namespace hearsay::scenario {
+namespace {
+
+/// A larger folder cannot be mounted anyway.
+std::time_t last_change_below(const std::filesystem::path& path) {
+  constexpr int kMostEntries = 60'000;
+  const auto change_of = [](const std::filesystem::path& file) {
+    struct stat is = {};
+    return stat(file.c_str(), &is) == 0 && S_ISREG(is.st_mode) ? is.st_mtime : 0;
+  };
+  std::time_t last = change_of(path);
+  std::error_code error;
+  std::filesystem::recursive_directory_iterator each(path, error);
+  for (int seen = 0; !error && each != end(each) && seen < kMostEntries; each.increment(error), ++seen)
+    last = std::max(last, change_of(each->path()));
+  return last;
+}
+
+std::time_t last_change_of_mounts(const Table& table) {
+  const Text* const from = table.find_text("from");
+  std::time_t last = from == nullptr ? 0 : last_change_below(from->text);
+  for (const char* const key : {"group", "container", "mounts"})
+    if (const Member* const member = table.find(key);
+        member != nullptr && member->node.as<Table>() != nullptr)
+      last = std::max(last, last_change_of_mounts(*member->node.as<Table>()));
+    else if (member != nullptr && member->node.is_array_of<Table>())
+      for (const Node& each : *member->node.as<Array>())
+        last = std::max(last, last_change_of_mounts(*each.as<Table>()));
+  return last;
+}
+
+Member* date_in(Table& tree) {
+  Member* const nodes = tree.find("nodes");
+  Table* const table = nodes == nullptr ? nullptr : std::get_if<Table>(&nodes->node.value);
+  return table == nullptr ? nullptr : table->find("date");
+}
+
+}  // namespace
+
+std::optional<Date> date_after_mounts(const Table& nodes) {
+  constexpr std::time_t kDefault = 1'767'225'600;  // 2026-01-01
+  constexpr std::time_t kLast = 4'070'908'800;     // 2099-01-01
+  constexpr std::time_t kSecondsOfHour = 3'600;
+  const std::time_t changed = std::min(last_change_of_mounts(nodes), kLast);
+  if (changed <= kDefault) return {};
+  const std::time_t start = (changed / kSecondsOfHour + 1) * kSecondsOfHour;
+  return Date{fmt::format("{:%FT%T}", fmt::gmtime(start)), start, true};
+}
+
+void resolve_date(Table& tree) {
+  Member* const written = date_in(tree);
+  if (written == nullptr || written->node.as<Text>() == nullptr ||
+      written->node.as<Text>()->text != kDateOfMounts)
+    return;
+  if (std::optional<Date> date = date_after_mounts(tree.table_at("nodes")))
+    written->node.value = *std::move(date);
+  else
+    tree.table_at("nodes").erase("date");
+}
+
+Table without_date_of_mounts(Table tree) {
+  if (const Member* const written = date_in(tree);
+      written != nullptr && written->node.as<Date>() != nullptr && written->node.as<Date>()->follows_mounts)
+    tree.table_at("nodes").erase("date");
+  return tree;
+}
+
+}  // namespace hearsay::scenario

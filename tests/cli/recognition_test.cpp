@@ -1,0 +1,180 @@
+// What Hearsay adds to a compose file, with scripted runs.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <utime.h>
+
+#include <functional>
+#include <string>
+
+#include "describing/completion.hpp"
+#include "describing/drafted_requests.hpp"
+#include "results/verdict/caveats.hpp"
+#include "runner/load.hpp"
+#include "scenario/compose/compose.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/mount_date.hpp"
+#include "scenario/toml.hpp"
+#include "scenario/written.hpp"
+#include "tests/cli/process.hpp"
+#include "tests/questions/scripted_runner.hpp"
+
+namespace hearsay::describing {
+namespace {
+
+using scenario::Ask;
+using scenario::Scenario;
+using scenario::Server;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+
+class Recognition : public ::testing::Test {
+ protected:
+  /// Nodes 0 to 2 run the program, and node 3 is a side service. `more` continues the description.
+  Scenario completed(const std::string& program, const std::string& more = "") {
+    const std::string yaml = "services:\n  a: &it { image: it, " + keys_ +
+                             " }\n  b: *it\n  c: *it\n  web: { image: it }\n" + networks_;
+    scenario::Table tree = scenario::compose::description_of({yaml, "compose.yaml", {}}, {}).tree;
+    scenario::merge(tree, scenario::parse_toml(more, "it.toml"));
+    questions::ScriptedRunner runner([&](const Scenario& run) {
+      measure::Outcome outcome = questions::outcome_with(run);
+      for (NodeId node = 0; node < run.cluster.nodes; ++node) {
+        auto& service = outcome.programs->traffic.services.emplace_back(measure::Programs::Service{
+            .is_addressed = true, .program = node < 3 ? program : "web", .tcp = ports_.at(node)});
+        for (const auto& [name, ask] : scenario::server_of(run.programs, node).invariants)
+          if (answers_(run, node, ask)) service.answers[name] = "master0:name=shop,status=ok";
+      }
+      judge_(*run.programs.server, outcome);
+      return outcome;
+    });
+    done_ = complete(runner, {tree}, runner::load_text(scenario::to_toml(tree), "it", {}),
+                     [](NodeId, const std::string&) { return true; });
+    return runner::load_text(scenario::to_toml(done_.tree), "it", {});
+  }
+
+  static const Server& on(const Scenario& it, NodeId node) { return scenario::server_of(it.programs, node); }
+  static verdict::Verdict verdict_of(const Scenario& it) {
+    return verdict::judge(it, questions::outcome_with(it)).verdict;
+  }
+
+  std::string keys_ = "command: serve";
+  std::string networks_;
+  std::vector<std::set<std::uint16_t>> ports_ = {{6379}, {6379}, {6379}, {80}};
+  std::function<bool(const Scenario&, NodeId, const Ask&)> answers_ = [](const Scenario&, NodeId,
+                                                                         const Ask&) { return true; };
+  std::function<void(const Server&, measure::Outcome&)> judge_ = [](const Server&, measure::Outcome&) {};
+  Completion done_;
+};
+
+TEST_F(Recognition, FindsThePortAndThePasswordOfEachNode_AndFaultsAimAtThoseNodes) {
+  keys_ = "command: redis-server --requirepass abc";
+  ports_ = {{22, 7000}, {22, 7001}, {22, 7002}, {80}};
+  answers_ = [](const Scenario& run, NodeId node, const Ask& ask) {
+    return ask.port >= 7000 && on(run, node).login &&
+           scenario::values_of(run.programs, node).at("password") == "abc";
+  };
+  const Scenario it = completed("redis-server");
+  EXPECT_EQ(on(it, 2).port, 7002);
+  EXPECT_TRUE(on(it, 2).login && on(it, 2).members && on(it, 2).read);
+  EXPECT_TRUE(on(it, 2).actions.contains("meet"));
+  EXPECT_FALSE(on(it, 2).actions.contains("move-slot"));
+  EXPECT_THAT(scenario::targets_among(it.programs, 4), ElementsAre(0, 1, 2));
+}
+
+TEST_F(Recognition, FindsAPasswordBehindAVariable_AndTheBuildOfAServiceThatDoesNotRun) {
+  keys_ = "command: sh -c 'redis-server --requirepass $$PW', environment: [PW=abc]";
+  networks_ = "  maker: { image: 'it:latest', build: app, profiles: [never] }";
+  answers_ = [](const Scenario& run, NodeId node, const Ask&) { return on(run, node).login.has_value(); };
+  const Scenario it = completed("redis-server");
+  EXPECT_EQ(scenario::values_of(it.programs, 0).at("password"), "abc");
+  EXPECT_EQ(on(it, 0).container->build.value().context, "app");
+}
+
+TEST_F(Recognition, DoesNotFinishTheWorkOfAJob) {
+  judge_ = [](const Server& asked, measure::Outcome& outcome) {
+    outcome.programs->traffic.services.back().has_finished = true;
+    if (asked.members && !asked.setup) throw CannotRun("no cluster");
+  };
+  EXPECT_FALSE(on(completed("redis-server"), 0).setup);
+}
+
+TEST_F(Recognition, KeepsMembersThatNeverMeet) {
+  judge_ = [](const Server& asked, measure::Outcome&) {
+    if (asked.members) throw CannotRun("no cluster");
+  };
+  EXPECT_TRUE(on(completed("redis-server"), 0).members);
+}
+
+TEST_F(Recognition, KeepsACheckWithAWrongAnswer_ButNoneThatSeesNothing) {
+  judge_ = [](const Server& asked, measure::Outcome& outcome) {
+    if (asked.read) throw CannotRun("no read showed any version");
+    if (asked.agree)
+      questions::add_finding(outcome, "crashes", {.text = "no answer", .flaw = {"unanswered"}});
+  };
+  const Scenario it = completed("redis-server");
+  EXPECT_TRUE(on(it, 0).agree);
+  EXPECT_FALSE(on(it, 0).read);
+}
+
+TEST_F(Recognition, AServerThatAnswersNothingIsNoPass_AndAnUnknownOneGetsACaveat) {
+  answers_ = [](const Scenario&, NodeId, const Ask&) { return false; };
+  const Scenario known = completed("redis-server");
+  EXPECT_EQ(verdict::judge(known, questions::outcome_with(known)).reasons.size(), 1U);
+  EXPECT_EQ(verdict_of(known), verdict::Verdict::inconclusive);
+  const Scenario unknown = completed("mine");
+  EXPECT_TRUE(verdict::judge(unknown, questions::outcome_with(unknown)).reasons.empty());
+  EXPECT_EQ(verdict::caveats_of(unknown).size(), 1U);
+}
+
+TEST_F(Recognition, TellsSentinelsFromTheirRedis) {
+  answers_ = [](const Scenario&, NodeId node, const Ask& ask) {
+    return node > 0 && ask.text.starts_with("INFO sentinel");
+  };
+  const Scenario it = completed("redis-server");
+  EXPECT_FALSE(on(it, 0).is_member);
+  EXPECT_THAT(on(it, 1).members.value().text, HasSubstr("SENTINEL"));
+  EXPECT_EQ(scenario::values_of(it.programs, 1).at("primary"), "shop");
+  EXPECT_THAT(scenario::targets_among(it.programs, 4), ElementsAre(0, 1, 2));
+}
+
+TEST_F(Recognition, AsksOnlyTheNodesOfNatsThatHaveMonitoring) {
+  ports_ = {{4222, 8333}, {4222}, {4222}, {80}};
+  answers_ = [](const Scenario&, NodeId, const Ask& ask) {
+    return ask.port == (ask.form == Ask::Form::http ? 8333 : 4222);
+  };
+  const Scenario it = completed("nats-server");
+  EXPECT_EQ(on(it, 0).members.value().port, 8333);
+  EXPECT_FALSE(on(it, 1).members);
+  EXPECT_TRUE(on(it, 1).is_member && on(it, 1).read);
+}
+
+TEST_F(Recognition, TakesTheDateAndTheSubnetOfTheProject_ButNotForATestOfRelease07) {
+  const cli::Folder folder;
+  const std::string file = folder.write("cert", "");
+  const utimbuf issued = {1'800'000'001, 1'800'000'001};
+  ASSERT_EQ(utime(file.c_str(), &issued), 0);
+  keys_ = "volumes: ['" + file + ":/cert']";
+  networks_ = "name: shop\nnetworks: { default: { ipam: { config: [{ subnet: 173.17.0.0/24 }] } } }";
+  const Scenario now = completed("mine");
+  EXPECT_EQ(now.programs.date, 1'800'003'600);
+  EXPECT_EQ(runner::load_text(scenario::to_toml(*now.written), "saved", {}).programs.date, now.programs.date);
+  EXPECT_EQ(scenario::without_date_of_mounts(*now.written).table_at("nodes").find("date"), nullptr);
+  EXPECT_EQ(now.programs.subnet->first + now.programs.subnet->skipped, 0xAD110001);
+  EXPECT_TRUE(now.programs.names.contains("b.shop_default"));
+  EXPECT_EQ(completed("mine", "nodes.subnet = '10.0.0.0/24'").programs.subnet->skipped, 0U);
+
+  const Scenario old = completed("mine", "run.exact_seed = 1");
+  EXPECT_FALSE(old.programs.date);
+  EXPECT_EQ(old.programs.subnet->first + old.programs.subnet->skipped, 0xAC120000);
+}
+
+TEST_F(Recognition, ADraftHasNoGuessThatFailed) {
+  const auto fails = [](const DraftedRequests&, std::string_view) { return Trouble{"refused"}; };
+  const DraftedRequests drafted = tried_requests({}, {.tcp = {80}, .http = {80}}, 80, fails, false);
+  const std::string draft = "[nodes]\ncommand = 'it'\nport = 80\n" + drafted.versions + drafted.members;
+  EXPECT_THROW(runner::load_text(draft, "it", {}), InputError);
+  EXPECT_FALSE(runner::load_text(draft + "agree = { http = 'GET /' }", "it", {}).programs.server->write);
+}
+
+}  // namespace
+}  // namespace hearsay::describing
