@@ -64,7 +64,10 @@ set(slow PapersStatistics.* ExactnessStatistics.WithTheShortestDeadline* All/Pus
          MaelstromCommand.GivesUpOnNodes* Threads.TrySaysHowToBuild* TryWithServers.AnUnknownServer*
          TryCommand.KeepsAFailureThatItHasTold* ForbiddenLines.AreKeptInAStore* With256MiB.ACostThatDoesNotGrow*
          With256MiB.AFaultOnMillions* TooLarge.IsToldByOther* UserInput.APathOfAProgram*
-         OneMachine.KeepsSixtyFour* MachinesThatSend.TooManyPackets* Liveness.TrySavesItsDemand*)
+         OneMachine.KeepsSixtyFour* MachinesThatSend.TooManyPackets* Liveness.TrySavesItsDemand*
+         Folder/RealScenario.Passes/config_push Gate.ANewCrashFailsAtOnce* Gate.TrafficThatComes* AsItIs.InitWritesWhatItSees
+         MoreChecks.AStormAndALeak* TryWithServers.TheExamplesOfUdp* FileOfNights.ABugComesInTheSecondNight*
+         Accepted.TwoNullPointers* Programs.ThatLoopInTheirOnlyThread* Servers.ShrinkAndExplain* Threads.TheCheckForLeaks*)
 list(JOIN slow : slow)
 set(not_in_shards *Statistics*)
 if(NOT HEARSAY_SANITIZE)
@@ -192,7 +195,7 @@ if(NOT HEARSAY_SANITIZE)
     add_test(NAME ${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs/check.py $<TARGET_FILE:hearsay> ${PROJECT_SOURCE_DIR}/${page})
     set_tests_properties(${page} PROPERTIES TIMEOUT 600 COST 1000 LABELS gate)
   endforeach()
-  set_tests_properties(docs/tutorial.md docs/maelstrom.md PROPERTIES LABELS slow)
+  set_tests_properties(docs/tutorial.md docs/maelstrom.md docs/servers.md PROPERTIES LABELS slow)
   add_test(NAME docs/reference.md COMMAND bash -c
            "'${PROJECT_SOURCE_DIR}/tools/reference' '$<TARGET_FILE:hearsay>' | diff - '${PROJECT_SOURCE_DIR}/docs/reference.md'")
 endif()
