@@ -168,7 +168,7 @@ std::string text_of_absence(Trend& trend, std::span<const Counted> nights, std::
         return may_hide(trend.example.signature, nights[last], night);
       });
   if (trend.may_be_hidden)
-    return text + ". It is unknown whether it is fixed, since another failure may have hidden it";
+    return text + ". It is unknown whether it still exists, since another failure may have hidden it";
   if (absence.runs == 0)
     return text + ". Only a new run of the same description that passes speaks for its absence";
   text += absence.chance < kUnlikely ? ", so it is probably gone" : ", so that may be chance";
