@@ -132,7 +132,8 @@ std::map<NodeId, Access> probe(runner::Runner& runner, const Table& tree, const 
       add_probes(probes, services.at(node), keys);
       scenario::merge_nodes(table_of_node(asking, read, node), std::move(keys));
     }
-    const Services answered = services_after(runner, asking, read, "5s");
+    // A server may accept credentials only after it has elected a leader.
+    const Services answered = services_after(runner, asking, read, guess == 0 ? "5s" : "1m");
     std::erase_if(open, [&](const auto& each) {
       const auto& [node, guesses] = each;
       Access access = access_shown_by(answered.at(node), probes, guesses[guess]);
