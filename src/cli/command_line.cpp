@@ -2,12 +2,16 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
 #include <new>
+#include <optional>
 #include <sstream>
+#include <string>
+#include <vector>
 
 #include "base/errors.hpp"
 #include "base/memory.hpp"
@@ -37,9 +41,20 @@ std::string without_end(std::string lines) {
   return lines;
 }
 
+/// Returns the arguments in reverse, as CLI11 takes them. `help COMMAND` means `COMMAND --help`.
+std::vector<std::string> reversed_arguments(int argc, char** argv) {
+  std::vector<std::string> words(argv + 1, argv + argc);
+  if (words.front() == "help") {
+    words.erase(words.begin());
+    words.emplace_back("--help");
+  }
+  std::ranges::reverse(words);
+  return words;
+}
+
 void parse(CLI::App& app, int argc, char** argv) {
   try {
-    app.parse(argc, argv);
+    app.parse(reversed_arguments(argc, argv));
   } catch (const CLI::ParseError& error) {
     std::ostringstream out;
     std::ostringstream err;
@@ -48,6 +63,9 @@ void parse(CLI::App& app, int argc, char** argv) {
       const bool lacks_words = dynamic_cast<const CLI::RequiredError*>(&error) != nullptr;
       throw InputError(unknown_word(app).value_or(lacks_words ? too_short(app) : without_end(err.str())));
     }
+    if (const std::optional<std::string> unknown = unknown_word(app);
+        unknown && app.get_subcommands().empty())
+      throw InputError(*unknown);
     print(fitted(out.str()));
   }
 }
@@ -57,8 +75,7 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
     tell(fitted(overview()));
     return kBadUsage;
   }
-  CLI::App app("Fault-injection chaos testing for gossip: which faults keep news from reaching every node?",
-               "hearsay");
+  CLI::App app("Fault-injection chaos testing for gossip protocols", program_name());
   const std::string program = fmt::format("hearsay {} ({})", version, commit);
   set_own_release(program);
   app.set_version_flag("--version", fmt::format("hearsay {} ({}, {})", version, commit, kCompiler));

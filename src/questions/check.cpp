@@ -321,9 +321,12 @@ std::vector<Checked> check(runner::Runner& runner, std::vector<Comparison>& all,
                            runner::Listener& listener) {
   std::vector<Checked> checked(all.size());
   std::vector<std::optional<measure::Outcome>> outcomes(all.size());
+  std::vector<Duration> spent(all.size());
   for (std::size_t i = 0; i < all.size() && !runner.interrupted(); ++i) {
     try {
+      const runner::Stopwatch stopwatch;
       outcomes[i] = measure_sides(runner, all[i], terms, listener);
+      spent[i] = stopwatch.passed();
     } catch (...) {
       checked[i].thrown = std::current_exception();
     }
@@ -332,9 +335,11 @@ std::vector<Checked> check(runner::Runner& runner, std::vector<Comparison>& all,
   for (const Comparison& work : all)
     if (work.before) changes += verdict::count_changes(work.before->figures);
   for (std::size_t i = 0; i < all.size(); ++i)
-    if (std::optional<measure::Outcome>& outcome = outcomes[i])
+    if (std::optional<measure::Outcome>& outcome = outcomes[i]) {
       checked[i].check = judged_check(all[i], *std::move(outcome), terms,
                                       verdict::kFalseAlarm / static_cast<double>(changes));
+      checked[i].check->result.spent = spent[i];
+    }
   return checked;
 }
 

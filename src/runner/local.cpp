@@ -103,7 +103,8 @@ class Batch {
     if (watch_.skips(index)) return {};
     Share share([&] { return is_over() || watch_.skips(index); }, &watch_.memory_of(index));
     try {
-      return {run_in_its_world(scenarios_[index], share), nullptr};
+      const Stopwatch stopwatch;
+      return {run_in_its_world(scenarios_[index], share), nullptr, stopwatch.passed()};
     } catch (...) {
       return {std::nullopt, std::current_exception()};
     }

@@ -38,6 +38,7 @@ class Watch : public engine::Observer {
 struct Runs {
   std::optional<measure::Outcome> outcome;  ///< the merged outcome of the runs that ended; nothing: none did
   std::exception_ptr thrown;                ///< the exception that stopped the runs, if any
+  Duration spent = 0;                       ///< Their wall time. It is 0 if nobody has measured it.
 };
 
 /// Returns whether the runs so far are enough. From call to call, their number grows by about a twentieth.

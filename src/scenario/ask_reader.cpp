@@ -163,7 +163,6 @@ class AskReader {
     if (key_ == "login" && (ask_.form != Ask::Form::send || ask_.match.empty() || table_.members.size() != 2))
       report(R"(must have only "send" and "match"; requests of HTTP log in with "headers")");
     if (key_ != "members") return;
-    check_lives();
     if (ask_.match.empty())
       report(
           R"(needs "match": a pattern that finds the name or the address of each live node, such as '^(\S+) alive')");
@@ -172,17 +171,6 @@ class AskReader {
           is_asked()
               ? R"(needs "every", such as "500ms"; or "gone", if one endless answer tells each change)"
               : R"(needs "gone": a pattern for lines which say that a node is dead, such as 'failed: (\S+)'; or "match", if one line lists all members)");
-  }
-
-  void check_lives() {
-    const auto has_life = [](const std::string& pattern) {
-      return !pattern.empty() && Pattern(pattern).group_named(kLife).has_value();
-    };
-    if (has_life(ask_.match) != has_life(ask_.gone) || has_life(ask_.list))
-      report(
-          ask_.gone.empty()
-              ? R"(has a group "life", which works only beside "gone"; to tell lives apart in a whole view, use "identity")"
-              : R"(has a group "life" in only one of its two patterns; put it into both)");
   }
 
   void check_bound() {

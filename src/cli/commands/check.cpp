@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
@@ -29,6 +30,7 @@
 #include "cli/runs/other_hearsay.hpp"
 #include "questions/check.hpp"
 #include "results/baseline/baseline.hpp"
+#include "results/report/layout.hpp"
 #include "results/report/test_suite.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
@@ -136,6 +138,7 @@ std::string command_to_show(const Comparison& work, const CheckOptions& options)
 }
 
 int judge(std::vector<Comparison>& all, const CheckOptions& options) {
+  const runner::Stopwatch stopwatch;
   runner::LocalRunner local(options.jobs, progress_line(options.quiet));
   std::vector<questions::Checked> checked =
       questions::check(local, all, options, progress_line(options.quiet));
@@ -154,13 +157,18 @@ int judge(std::vector<Comparison>& all, const CheckOptions& options) {
     checks.missing.push_back({all[i].scenario, command_of(options), failed.why});
     exit_code = worse(exit_code, failed.exit_code);
   }
-  options.outputs.say(report::to_text(checks, options.outputs.style()));
   options.outputs.say(annotations_of(report::test_suites(checks)));
-  const auto text = [&](std::size_t format) { return report::check_formats()[format].write(checks); };
-  exit_code = worse(exit_code, options.outputs.write(text));
+  const report::TextStyle style = options.outputs.style();
+  std::string told = report::to_text(checks, style);
   if (exit_code != kPass && exit_code != kInterrupted)
-    options.outputs.say("to reproduce: " + command_of(options) + "\n");
-  return exit_code;
+    told += report::next_step("Reproduce", command_of(options), style);
+  if (exit_code == kFailed && options.against.empty())
+    told += report::next_step("Accept", command_of(options) + " --update", style);
+  options.outputs.say(told +
+                      report::line_of_counts(report::counts_in_words(checks), stopwatch.passed(), style) +
+                      report::line_of_verdict(report::verdict_on(checks), style));
+  const auto text = [&](std::size_t format) { return report::check_formats()[format].write(checks); };
+  return worse(exit_code, options.outputs.write(text));
 }
 
 int update(const std::vector<Comparison>& all, const CheckOptions& options) {
@@ -247,6 +255,19 @@ void tell_missing(const Baseline& baseline, const std::vector<Comparison>& all, 
           fmt::format("{} also has {}, which was not checked", options.baseline, quote(name)));
 }
 
+/// A dry run and an update name each scenario, since no results follow.
+void tell_heading_of_check(const std::vector<Comparison>& all, const CheckOptions& options) {
+  if (all.size() > 1 && !options.dry_run && !options.update) {
+    const std::string both = options.baseline.empty() || options.against.empty() ? "" : " and ";
+    return options.outputs.say_line(
+        fmt::format("{} scenarios against {}{}{}", all.size(), options.baseline, both, options.against));
+  }
+  for (const Comparison& work : all)
+    options.outputs.say_line(fmt::format("{}, {}, {} {}", report::heading_of(work.scenario),
+                                         shown_count(work.runs, "run"), options.update ? "into" : "against",
+                                         work.against ? options.against : options.baseline));
+}
+
 int check(const CheckOptions& options) {
   std::vector<Comparison> all = work_of(options.suite(), options.overrides, options);
   for (const Comparison& work : all) tell_notices(work.scenario);
@@ -274,11 +295,7 @@ int check(const CheckOptions& options) {
     if (!file.empty()) files.push_back(file);
   options.outputs.check(files);
   runner::catch_interrupts();
-  for (const Comparison& work : all)
-    options.outputs.say_line(fmt::format(
-        "{}: seed {}, {} nodes, {} versions, {} runs, {} {}", work.scenario.file, work.scenario.seed,
-        work.scenario.cluster.nodes, work.scenario.publish.versions, work.runs,
-        options.update ? "into" : "against", work.against ? options.against : options.baseline));
+  tell_heading_of_check(all, options);
   if (const std::string note = options.note_on_subfolders(); !note.empty()) options.outputs.say_line(note);
   if (options.dry_run) {
     for (const Comparison& work : all) runner::check_that_it_fits(work.scenario, work.runs);
@@ -317,11 +334,11 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
       "Measure these scenarios, and write the results to the baseline. Its other scenarios stay as they are");
   options->overrides.add_simulated_to(command);
   options->overrides.add_loss_to(command);
-  add_repeat(
-      command, options->repeat,
-      fmt::format(
-          "Run each scenario N times, with seed, seed + 1, …; default: {}, for programs and in real time {}",
-          kRunsOfACheck, kRunsInRealTime));
+  add_repeat(command, options->repeat,
+             fmt::format("Run each scenario N times, with seed, seed + 1, …; default: as often as in the "
+                         "baseline. A new baseline "
+                         "gets {} runs, or {} for programs and live nodes",
+                         kRunsOfACheck, kRunsInRealTime));
   add_jobs(command, options->jobs);
   command.add_flag("--dry-run", options->dry_run, "Validate everything and start nothing");
   command.add_flag("--quiet", options->quiet, "Do not show progress");
@@ -329,6 +346,7 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
     options->outputs.add_to(command, format.name, format.summary);
     command.get_option(fmt::format("--{}", format.name))->excludes(update);
   }
+  options->outputs.add_details_to(command, "Also print unchanged metrics, and the rules of the statistics");
   add_old_options(command, options->old);
   update->excludes("--against");
   command.callback([options, &exit_code] {

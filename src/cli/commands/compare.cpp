@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "base/shown.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/notices.hpp"
@@ -105,8 +104,10 @@ std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std
   std::vector<runner::Runs> all(variants.size());
   for (std::size_t i = 0; i < all.size() && !runner::interrupted(); ++i) {
     try {
+      const runner::Stopwatch stopwatch;
       all[i].outcome = runner::run_merged(local, variants[i].scenario, runs, listener,
                                           fmt::format("row {} of {}", i + 1, all.size()));
+      all[i].spent = stopwatch.passed();
     } catch (...) {
       all[i].thrown = std::current_exception();
       break;
@@ -116,6 +117,7 @@ std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std
 }
 
 int measure_rows(std::vector<Variant> variants, std::size_t reference, const CompareOptions& options) {
+  const runner::Stopwatch stopwatch;
   std::vector<std::vector<std::string>> added(variants.size());
   for (std::size_t i = 0; options.rows.gate && i < variants.size(); ++i)
     added[i] = questions::watch_traffic(variants[i].scenario);
@@ -128,7 +130,7 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
   int exit_code = kPass;
   for (std::size_t i = 0; i < variants.size(); ++i) {
     const Variant& variant = variants[i];
-    auto& [outcome, exception] = all[i];
+    auto& [outcome, exception, spent] = all[i];
     try {
       if (exception) std::rethrow_exception(exception);
       if (!outcome) {
@@ -138,6 +140,7 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
       comparison.rows.push_back(
           row_of(variant, *std::move(outcome), theory::commit_chance(variant.scenario), command_of(options)));
       comparison.rows.back().show = command_to_show(variant, added[i], options);
+      if (spent > 0) comparison.rows.back().result.spent = spent;
       if (i == reference) reference_row = comparison.rows.size() - 1;
     } catch (...) {
       const Failure thrown = failure();
@@ -147,14 +150,10 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
     }
   }
   if (runner::interrupted()) exit_code = kInterrupted;
-  if (!options.repeat && exit_code == kPass && !comparison.rows.empty()) {
-    const std::uint32_t runs = comparison.rows.front().result.outcome.runs;
-    options.rows.outputs.say_line(shown_count(runs, "run") + " of each row" +
-                                  (adds_runs(variants, options) && runs < questions::kLooks.front()
-                                       ? ": the budget does not allow enough runs to judge all these rows"
-                                       : ""));
-  }
-  return worse(exit_code, conclude(std::move(comparison), reference_row, options.rows));
+  if (adds_runs(variants, options) && exit_code == kPass && !comparison.rows.empty() &&
+      comparison.rows.front().result.outcome.runs < questions::kLooks.front())
+    options.rows.outputs.say_line("the budget does not allow enough runs to compare all these rows");
+  return worse(exit_code, conclude(std::move(comparison), reference_row, options.rows, stopwatch.passed()));
 }
 
 /// Says how much work the command may do.

@@ -211,10 +211,11 @@ void add_init(CLI::App& app, int&) {
       ->type_name("PRESET")
       ->transform(CLI::IsMember(presets, CLI::ignore_case).description(""))
       ->excludes(node);
-  const std::vector<std::string> rows = questions::row_names();
+  std::vector<std::string> rows;
+  for (const questions::ListedTest& test : questions::listed_tests()) rows.push_back(test.name);
   command
       .add_option("--with", options->row,
-                  fmt::format("Which test of `try` to write: {}", fmt::join(rows, ", ")))
+                  "Which test of `try` to write, such as partition; `list tests` shows all")
       ->type_name("TEST")
       ->transform(CLI::IsMember(rows, CLI::ignore_case).description(""))
       ->needs(node);

@@ -7,19 +7,23 @@
 #include <vector>
 
 #include "base/parameter.hpp"
+#include "base/shown.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/help/keys.hpp"
+#include "cli/output/kept_run.hpp"
 #include "cli/output/output.hpp"
 #include "cli/output/recorded.hpp"
 #include "cli/print.hpp"
 #include "engine/protocol/protocols.hpp"
 #include "faults/kinds.hpp"
 #include "programs/checks/kinds.hpp"
+#include "questions/try/suite.hpp"
 #include "results/report/check.hpp"
 #include "results/report/comparison.hpp"
 #include "results/report/limit.hpp"
 #include "results/report/report.hpp"
 #include "results/report/table.hpp"
+#include "results/report/tried.hpp"
 #include "runner/load.hpp"
 
 namespace hearsay::cli {
@@ -34,7 +38,7 @@ std::string whole_number(Range range) {
 std::string how_written(const Parameter& parameter) {
   switch (parameter.type) {
     case ParameterType::share:
-      return "share from 0% to 100%: \"30%\" or 0.3";
+      return "percentage from 0% to 100%: \"30%\" or 0.3";
     case ParameterType::duration:
       return fmt::format("duration{}: \"100ms\" (us, ms, s, m, h)",
                          parameter.limits().least > 0 ? " above 0" : "");
@@ -140,7 +144,7 @@ void list_protocols() {
   for (const protocol::Kind& kind : protocol::protocols()) {
     if (&kind != &protocol::protocols().front()) print("\n");
     show(kind.declaration,
-         {kind.delivers ? "It promises delivery: once all faults have healed, every version that a node "
+         {kind.delivers ? "It promises delivery: once all faults have ended, every version that a node "
                           "holds reaches all nodes."
                         : "It does not promise delivery: a version may miss some nodes.",
           fmt::format("Source: {}", kind.source)},
@@ -151,17 +155,38 @@ void list_protocols() {
 }
 
 void list_checks() {
-  constexpr std::array kUnits = {"a count", "a time", "a share"};
+  constexpr std::array kUnits = {"count", "time", "fraction"};
   report::Table table({{"metric", report::Align::left},
                        {"unit", report::Align::left},
                        {"expected", report::Align::left},
-                       {"is", report::Align::left}});
+                       {"meaning", report::Align::left}});
   for (const checks::Figure* figure : checks::figures())
     table.add({std::string(figure->name), kUnits.at(static_cast<std::size_t>(figure->unit)),
                figure->zero == checks::Figure::Zero::always ? "== 0"
                : figure->counts_findings()                  ? "warns"
                                                             : "",
-               std::string(figure->meaning)});
+               fmt::format("{}. Measures {}", capitalized(std::string(figure->plain)), figure->meaning)});
+  const Outputs out;
+  out.say(table.text("", out.style().width));
+}
+
+void list_tests() {
+  report::Table table({{"test", Align::left}, {"programs", Align::left}, {"what happens", Align::left}});
+  for (const questions::ListedTest& test : questions::listed_tests()) {
+    const std::string_view plain = report::plain_name_of_test(test.name);
+    std::string name = test.name;
+    const auto add = [&](const char* programs, const std::string& about) {
+      if (!about.empty())
+        table.add({std::exchange(name, ""), programs,
+                   plain.empty() ? about : fmt::format("({}) {}", plain, about)});
+    };
+    if (test.for_servers == test.for_maelstrom) {
+      add("all", test.for_servers);
+    } else {
+      add("servers", test.for_servers);
+      add("Maelstrom", test.for_maelstrom);
+    }
+  }
   const Outputs out;
   out.say(table.text("", out.style().width));
 }
@@ -183,6 +208,12 @@ void list_formats() {
   add_all("sweep", report::comparison_formats());
   add_all("report", report::comparison_formats());
   add_all("limit", report::limit_formats());
+  for (const auto& [format, summary] : kTrialFormats) {
+    add("try", format, summary);
+    if (format != "html") add("test", format, summary);
+  }
+  for (const auto& format : report::comparison_formats())
+    add("merge", format.name, "what `sweep` or `try` writes for this option, for all parts together");
   const Outputs out;
   out.say(table.text("", out.style().width));
 }
@@ -204,12 +235,13 @@ void list_keys() {
 }  // namespace
 
 void add_list(CLI::App& app, int&) {
-  CLI::App& command = *app.add_subcommand("list", "List faults, checks, protocols, keys and formats");
+  CLI::App& command = *app.add_subcommand("list", "List faults, checks, tests, protocols, keys and formats");
   command.require_subcommand(1);
   command.add_subcommand("faults", "Kinds of faults, with parameters, units, defaults, worlds")
       ->callback(list_faults);
   command.add_subcommand("checks", "The metrics of programs that expectations may name")
       ->callback(list_checks);
+  command.add_subcommand("tests", "The tests that `try` runs, for --only")->callback(list_tests);
   command
       .add_subcommand("protocols", "Gossip protocols, with parameters, what they promise, and their sources")
       ->callback(list_protocols);

@@ -36,7 +36,8 @@ void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& o
   if ((options.stop || !options.keep.empty()) &&
       std::ranges::all_of(scenarios, [](const auto& each) { return each.programs.command.empty(); })) {
     const std::string why = fmt::format(
-        "{}: {} is for programs, and this scenario has no [nodes]; --trace and --html show a model's run",
+        "{}: {} is for programs, and this scenario has no [nodes]; --trace and --html show a run of built-in "
+        "nodes",
         scenarios.at(0).file, options.stop ? "--stop-at" : "--keep");
     if (options.stop) throw InputError(why);
     tell(why + '\n');
@@ -101,7 +102,7 @@ void add_run(CLI::App& app, int& exit_code) {
   options->overrides.add_loss_to(command);
   add_repeat(command, options->repeat,
              "Run each scenario exactly N times, with seed, seed + 1, …; default: once, or in sim until each "
-             "rate is sure",
+             "rate is statistically decided",
              &options->until_sure);
   add_jobs(command, options->jobs);
   command.add_flag(
@@ -111,11 +112,13 @@ void add_run(CLI::App& app, int& exit_code) {
   command.add_flag("--fail-fast", options->fail_fast, "Stop after the first scenario that does not pass");
   command.add_flag("--page", options->page, "Serve a page that shows a live run while it lasts");
   command.add_flag("--dry-run", options->dry_run, "Validate everything and start nothing");
-  command.add_flag("--quiet", options->quiet, "Only the summary: no progress, no details");
+  command.add_flag("--quiet", options->quiet, "Print only the summary, and no progress");
   for (const report::Format& format : report::formats())
     options->outputs.add_to(command, format.name, format.summary);
   options->outputs.add_to(command, "html", kPageSummary);
   options->outputs.add_trace_to(command);
+  options->outputs.add_details_to(
+      command, "Also print all metrics, the statistics of each fault, and why checks were skipped");
   add_keep(command, options->keep,
            "Keep the logs, packets and page of a program's first failing run, or else of its first run; for "
            "a suite, of each scenario that does not pass");

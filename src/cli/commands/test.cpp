@@ -239,10 +239,11 @@ class Tests {
     if (smallest) {
       failure().story = smallest->story;
       failure().scenario = smallest->toml;
-      outputs_.say(fmt::format("\nthe smallest run that fails like that:\n  {}\n",
+      outputs_.say(fmt::format("\nThe smallest run that fails like that:\n  {}\n",
                                fmt::join(failure().story, "\n  ")));
     }
     outputs_.keep_run_of(failure());
+    if (!failure().folder.empty()) outputs_.say('\n' + steps_for_folder(failure(), outputs_.style()));
   }
 
   record::Example& failure() { return summary_.bugs.front().example; }

@@ -39,7 +39,7 @@ int try_here(const questions::TryPlan& plan, const TryOptions& options, record::
   questions::Counterexample* const failure = trial.first_new();
   if (local.interrupted() && failure != nullptr && !failure->is_examined) {
     options.outputs.save(printer.result());
-    tell("\ninterrupted; the failure still gets its story and its logs, unless you interrupt again\n");
+    tell("\ninterrupted; the failure still gets its timeline and its logs, unless you interrupt again\n");
     const runner::Undisturbed undisturbed;
     failure->can_shrink &= trial.has_virtual_time;
     questions::examine(local, plan.subject, *failure, record.examples.at(failure->bug), printer, 0);
@@ -60,8 +60,6 @@ int try_shard(questions::TryPlan plan, const TryOptions& options, record::Record
   const report::Tried tried = {record::summarize(saved, record::Scope::own_part), saved};
   outputs.say(fmt::format("{} has this part already:\n{}", options.store,
                           report::text_of_lines(tried.summary.lines, outputs.style())));
-  if (const record::Bug* failure = tried.summary.first_new())
-    outputs.say("\nto reproduce: " + failure->example.repeat + "\n");
   outputs.say(report::summary_of(tried.summary, outputs.style()));
   return outputs.conclude(tried);
 }
@@ -182,7 +180,7 @@ void add_try(CLI::App& app, int& exit_code, const std::string& program) {
   command.footer(
       "Write options before the program, which gets all words after its name. After the last fault, all "
       "nodes "
-      "must get all versions, and know who is alive. In virtual time, they may take five minutes for that.");
+      "must get all writes, and know who is alive. In virtual time, they may take five minutes for that.");
   command.prefix_command();  // the words after the program are its own arguments
   command.callback([options, program, &command, &exit_code] {
     complete_options(*options, command);

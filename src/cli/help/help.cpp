@@ -8,6 +8,7 @@
 #include <sstream>
 #include <string_view>
 
+#include "cli/input/arguments.hpp"
 #include "results/report/table.hpp"
 
 namespace hearsay::cli {
@@ -29,9 +30,9 @@ constexpr std::array kExamples = std::to_array<Example>({
     {"init compose.yaml", "How do I describe my containers?"},
     {"init server.toml --node ./my-server", "How do I describe my server?"},
     {"init my.toml", "What is a scenario like?"},
-    {"run my.toml", "Does my gossip hold?"},
+    {"run my.toml", "Does my scenario pass?"},
     {"run my.toml --loss 30% --html run.html", "What does 30% loss do?"},
-    {"run scenarios --junit results.xml", "Do all of them hold?"},
+    {"run scenarios --junit results.xml", "Do all of them pass?"},
     {"check my.toml", "Did my change make it worse?"},
     {"check my.toml --update", "How do I save a baseline?"},
     {"check my.toml --against ./old-node", "Is my new program worse?"},
@@ -53,6 +54,7 @@ constexpr std::array kExamples = std::to_array<Example>({
     {"up", "What does gossip look like?"},
     {"up my.toml --control 127.0.0.1:9000", "And mine, on port 9000?"},
     {"list faults", "Which faults are there?"},
+    {"list tests", "Which tests does try run?"},
     {"list protocols", "Which protocols are there?"},
     {"list formats", "How can results be written?"},
 });
@@ -67,7 +69,7 @@ std::string_view name_of(const Example& example) {
 }
 
 std::string line_of(const Example& example) {
-  return fmt::format("  {:<28}  hearsay {}\n", example.question, example.command);
+  return fmt::format("  {:<28}  {} {}\n", example.question, program_name(), example.command);
 }
 
 /// What an option takes, in a word: "sim|live", "N", "FILE".
@@ -116,13 +118,13 @@ void group_commands(CLI::App& app, const std::string& heading) {
 }
 
 std::string overview() {
-  std::string text = "Hearsay tells how much fault gossip survives, and why it broke.\n\n";
+  std::string text = "Hearsay injects faults into a gossip cluster, and tells you what breaks.\n\n";
   std::string_view last;
   for (const Example& example : kExamples) {
     if (name_of(example) != last) text += line_of(example);
     last = name_of(example);
   }
-  return text + "\nhearsay COMMAND --help explains a command.\n";
+  return fmt::format("{}\n{} help COMMAND explains a command.\n", text, program_name());
 }
 
 std::string too_short(const CLI::App& app) {
@@ -137,7 +139,7 @@ std::string too_short(const CLI::App& app) {
         lacking = fmt::format("{} {}", option->get_name(),
                               option->get_type_name().substr(0, option->get_type_name().find(':')));
   if (example == kExamples.end()) return fmt::format("{} needs {}; --help lists all options", name, lacking);
-  return fmt::format("{} needs {}, for example: hearsay {}", name, lacking, example->command);
+  return fmt::format("{} needs {}, for example: {} {}", name, lacking, program_name(), example->command);
 }
 
 std::string fitted(const std::string& help) {
@@ -148,6 +150,10 @@ std::string fitted(const std::string& help) {
   for (std::string line; std::getline(lines, line);) {
     const bool of_option = line.size() > kBegin && line[0] == ' ' && line[kBegin - 1] == ' ';
     const std::size_t begin = of_option ? kBegin : 0;
+    if (line.find(fmt::format("  {} ", program_name())) != std::string::npos) {  // An example stays whole.
+      text += line + '\n';
+      continue;
+    }
     if (line.empty() && text.ends_with("\n\n")) continue;
     text +=
         line.substr(0, begin) + report::wrapped(std::string_view(line).substr(begin), begin, kWidth) + '\n';

@@ -60,7 +60,7 @@ std::optional<std::string> unknown_word(const CLI::App& app) {
   std::vector<std::string> unknown = app.remaining(true);
   std::erase(unknown, "--");
   if (unknown.empty()) return std::nullopt;
-  const Named named = with_unknown(app, app.get_name());
+  const Named named = with_unknown(app, "hearsay");
   const std::string& word = unknown.front();
   if (word.starts_with("-") && word != "-") return unknown_option(named, word);
   if (named.command.get_prefix_command()) return std::nullopt;  // the word is the user's program

@@ -27,6 +27,8 @@
 #include "programs/images/image.hpp"
 #include "questions/bug_report.hpp"
 #include "results/report/journal.hpp"
+#include "results/report/layout.hpp"
+#include "results/report/markdown.hpp"
 #include "results/report/masking.hpp"
 #include "results/verdict/failure.hpp"
 #include "results/verdict/verdict.hpp"
@@ -35,6 +37,7 @@
 #include "runner/load.hpp"
 #include "runner/local.hpp"
 #include "scenario/secrets.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -61,6 +64,18 @@ std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scen
   return bugs.empty() ? std::nullopt : std::optional(bugs.front());
 }
 
+/// Returns the last section of a report. It has an entry for the signature, unless that only warns.
+std::string how_to_accept(const verdict::Failure& bug) {
+  if (bug.warns()) return "";
+  const std::string entry =
+      fmt::format("[[known]]\nsignature = {}\nwhy = \"a link to the bug report\"\n",
+                  scenario::toml_string(scenario::without_secrets(bug.signature(), noted_secrets())));
+  return "\n## Accept this failure for now\n\nAdd this entry to the description. `try` then reports the "
+         "failure as "
+         "known, and goes on.\n" +
+         report::markdown_block(entry);
+}
+
 /// Empty if the run shows no bug. In real time, two runs differ anyway, so it is held against no other.
 std::string report_of_run(const report::Result& judged, const measure::Outcome& run,
                           const record::Example& told, const Shrinking& shrinking, measure::Effort& effort) {
@@ -80,7 +95,7 @@ std::string report_of_run(const report::Result& judged, const measure::Outcome& 
                                  .judgement = {},
                                  .command = judged.command,
                                  .program = programs_in_words(scenario, bug->finding.node)};
-  return questions::report_on(result, *bug, examined, own_release());
+  return questions::report_on(result, *bug, examined, own_release()) + how_to_accept(*bug);
 }
 
 /// Makes the run, unless `recorded` has it. Returns nothing if the run did not end.
@@ -137,6 +152,10 @@ std::string file_stem_of(const std::string& signature) {
 
 std::string command_to_run(const std::string& file) { return program_name() + " run " + shell_file(file); }
 
+std::string steps_for_folder(const record::Example& kept, const report::TextStyle& style) {
+  return report::report_in(kept.folder) + report::next_step("Reproduce", kept.repeat, style);
+}
+
 void add_keep(CLI::App& command, std::string& folder, const std::string& meaning) {
   command.add_option("--keep", folder, meaning)
       ->type_name("DIR")
@@ -188,10 +207,10 @@ std::string TrialOutputs::in_format(const report::Tried& tried, std::size_t form
 }
 
 void TrialOutputs::add_all_to(CLI::App& command, bool has_page) {
-  add_to(command, "json", "the tests, the verdict and the failure as JSON");
-  add_to(command, "junit", "JUnit XML, with one case for each test");
-  add_to(command, "markdown", "the tests and the story, for the summary of a CI job");
-  if (has_page) add_to(command, "html", "a page with the signatures, how they came, and what was tested");
+  for (const auto& [format, summary] : kTrialFormats)
+    if (has_page || format != "html") add_to(command, format, summary);
+  if (has_page)
+    add_details_to(command, "Also print all that each test has seen, and name the tests that did not run");
   add_keep(
       command, folder_,
       "Where a failure leaves its scenario, logs, messages and page, in place of the last one; default: " +
@@ -233,10 +252,7 @@ measure::Effort TrialOutputs::keep_run_of(record::Example& failure, Recorded rec
     failure.log = finding.log;
     say(report::end_of_log(finding));
   }
-  say("\n");
-  say_line(fmt::format("its logs, messages and scenario are in {0}; open {0}/page.html", path));
-  if (!kept->failures.empty()) say_line(fmt::format("a report for its maintainers is in {}/report.md", path));
-  if (kept->has_real_time) say("in real time no run reproduces exactly, so that one may differ\n");
+  if (kept->has_real_time) say("\nIn real time no run reproduces exactly, so the saved run may differ.\n");
   return kept->effort;
 }
 

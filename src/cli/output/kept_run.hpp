@@ -4,8 +4,11 @@
 
 #include <CLI/CLI.hpp>
 
+#include <array>
 #include <filesystem>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "cli/output/output.hpp"
@@ -20,6 +23,13 @@ inline constexpr const char* kScenarioFile = "scenario.toml";
 /// The scenario that found a failure has this further ending, which keeps it out of suites.
 inline constexpr const char* kEndingOfOriginal = ".orig";
 inline constexpr const char* kUsualFolder = "hearsay-failure";
+
+/// The formats of `try`, each with its summary. `test` lacks the last one.
+inline constexpr auto kTrialFormats = std::to_array<std::pair<std::string_view, std::string_view>>(
+    {{"json", "the tests, the verdict and the failures as JSON"},
+     {"junit", "JUnit XML, with one case for each test"},
+     {"markdown", "the tests and the timeline of each failure, for the summary of a CI job"},
+     {"html", "a page with the failures, the properties that held, and what was tested"}});
 
 /// What shrinking has shown of a failure.
 struct Shrinking {
@@ -37,6 +47,9 @@ std::string file_stem_of(const std::string& signature);
 
 /// "hearsay run FILE"
 std::string command_to_run(const std::string& file);
+
+/// Returns the lines that lead to the folder of a run, and to the command that reproduces it.
+std::string steps_for_folder(const record::Example& kept, const report::TextStyle& style);
 
 /// Adds `--keep DIR`. It refuses a folder that cannot be Hearsay's.
 void add_keep(CLI::App& command, std::string& folder, const std::string& meaning);
@@ -66,7 +79,7 @@ class TrialOutputs : public Outputs {
                      const std::map<record::Item, record::Example>& others = {}) const;
 
   /// Replaces the files in the folder of a failure by those of a run of its scenario. It makes that run,
-  /// unless `recorded` has it. Says where, and shows the log of a crash. Does nothing if the failure has no
+  /// unless `recorded` has it. Shows the log of a crash. Does nothing if the failure has no
   /// folder.
   /// Returns the effort of its runs.
   measure::Effort keep_run_of(record::Example& failure, Recorded recorded = {},

@@ -121,6 +121,10 @@ void Outputs::add_trace_to(CLI::App& command) {
       ->check(named);
 }
 
+void Outputs::add_details_to(CLI::App& command, const std::string& meaning) {
+  command.add_flag("--details", has_details_, meaning)->group("Results");
+}
+
 std::vector<std::string> Outputs::asked_for() const {
   std::vector<std::string> names(files_.begin(), files_.end());
   names.push_back(trace_);
@@ -221,6 +225,7 @@ report::TextStyle Outputs::style() const {
   report::TextStyle style = {.colour = takes_colours(for_people())};
   style.width = std::max(style.width, columns_of(for_people()));
   style.is_terminal = on_terminal();
+  style.has_details = has_details_;
   return style;
 }
 

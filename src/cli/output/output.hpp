@@ -32,6 +32,9 @@ class Outputs {
   /// Adds `--trace FILE`.
   void add_trace_to(CLI::App& command);
 
+  /// Adds `--details`.
+  void add_details_to(CLI::App& command, const std::string& meaning);
+
   /// Whether any output was asked for.
   bool any() const { return !asked_for().empty(); }
 
@@ -87,6 +90,7 @@ class Outputs {
   std::vector<std::string> formats_;
   mutable bool has_written_ = false;
   std::string trace_;  // empty: not asked for
+  bool has_details_ = false;
 };
 
 }  // namespace hearsay::cli

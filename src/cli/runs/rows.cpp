@@ -12,6 +12,7 @@
 #include "cli/output/annotate.hpp"
 #include "cli/print.hpp"
 #include "questions/standing.hpp"
+#include "results/report/layout.hpp"
 #include "results/report/test_suite.hpp"
 #include "results/verdict/verdict.hpp"
 
@@ -49,12 +50,11 @@ int tell_bugs(const report::Comparison& comparison) {
   return exit_code;
 }
 
-/// The exit code of --gate.
-int gate(const report::Comparison& comparison) {
-  int exit_code = kPass;
-  for (const report::Row& row : comparison.rows)
-    exit_code = worse(exit_code, exit_code_of(report::verdict_on(row)));
-  return exit_code;
+verdict::Verdict verdict_of_gate(const report::Comparison& comparison, bool may_be_worse) {
+  verdict::Verdict worst =
+      may_be_worse || !comparison.missing.empty() ? verdict::Verdict::inconclusive : verdict::Verdict::pass;
+  for (const report::Row& row : comparison.rows) worst = std::min(worst, report::verdict_on(row));
+  return worst;
 }
 
 }  // namespace
@@ -81,10 +81,11 @@ void RowOptions::add_to(CLI::App& command) {
       ->type_name("FILE|KEY=VALUE");
   command.add_flag("--gate", gate,
                    "End with exit code 1 if a row is worse than the reference or fails an expectation, or "
-                   "with 2 if it is not "
-                   "sure whether a row is worse. Without --gate, rows do not change the exit code");
+                   "with 2 if a row "
+                   "may be worse, but not significantly. Without --gate, rows do not change the exit code");
   for (const report::ComparisonFormat& format : report::comparison_formats())
     outputs.add_to(command, format.name, format.summary);
+  outputs.add_details_to(command, "Also print the rules of the statistics");
 }
 
 std::string RowOptions::judging() const {
@@ -118,7 +119,8 @@ report::Row row_of(const Variant& variant, measure::Outcome outcome, std::option
           .theory = theory};
 }
 
-int conclude(report::Comparison comparison, std::optional<std::size_t> reference, const RowOptions& options) {
+int conclude(report::Comparison comparison, std::optional<std::size_t> reference, const RowOptions& options,
+             std::optional<Duration> spent) {
   if (reference) questions::set_against(comparison, *reference);
   if (comparison.missing.empty() && options.outputs.any())
     questions::mark_winner(comparison);  // only files show it
@@ -127,16 +129,23 @@ int conclude(report::Comparison comparison, std::optional<std::size_t> reference
       open.runs == 0
           ? open.obstacle
           : fmt::format("too few runs to tell better from worse: give --repeat {} or more", open.runs);
-  options.outputs.say(report::to_text(comparison, options.outputs.style()));
+  const report::TextStyle style = options.outputs.style();
+  options.outputs.say(report::to_text(comparison, style));
   const auto text = [&](std::size_t format) {
     return report::comparison_formats()[format].write(comparison);
   };
   const int exit_code = worse(tell_bugs(comparison), options.outputs.write(text));
-  if (!options.gate) return exit_code;
+  const std::string counts = report::line_of_counts(report::counts_in_words(comparison), spent, style);
+  if (!options.gate) {
+    options.outputs.say(counts);
+    return exit_code;
+  }
   for (const std::string& line : report::gate_failures(comparison)) options.outputs.say_line(line);
-  options.outputs.say(report::commands_for_worst_runs(comparison));
   options.outputs.say(annotations_of(report::test_suites(comparison)));
-  return worse(exit_code, worse(gate(comparison), open.may_be_worse ? kInconclusive : kPass));
+  const verdict::Verdict gate = verdict_of_gate(comparison, open.may_be_worse);
+  options.outputs.say(report::commands_for_worst_runs(comparison, style) + counts +
+                      report::line_of_verdict(gate, style));
+  return worse(exit_code, exit_code_of(gate));
 }
 
 }  // namespace hearsay::cli

@@ -17,6 +17,7 @@
 #include "cli/print.hpp"
 #include "cli/runs/suite_evidence.hpp"
 #include "programs/checks/judge.hpp"
+#include "results/report/layout.hpp"
 #include "results/report/report.hpp"
 #include "results/report/test_suite.hpp"
 #include "results/verdict/verdict.hpp"
@@ -91,11 +92,25 @@ class Suite {
     };
     exit_code_ = worse(exit_code_, options_.outputs.write(text));
     options_.outputs.say(annotations_of(report::test_suites(all_)));
-    for (const std::string& command : to_repeat_) options_.outputs.say("to reproduce: " + command + "\n");
+    tell_end();
     return exit_code_;
   }
 
  private:
+  void tell_end() const {
+    const report::TextStyle style = options_.outputs.style();
+    std::string text = '\n' + evidence_.next_steps();
+    for (const std::string& command : to_repeat_) text += report::next_step("Reproduce", command, style);
+    verdict::Verdict worst = all_.missing.empty() ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
+    for (const report::Result& result : all_.results) worst = std::min(worst, result.judgement.verdict);
+    if (!all_.results.empty())
+      text += report::line_of_counts(all_.several ? report::counts_in_words(all_)
+                                                  : report::counts_in_words(all_.results.front()),
+                                     stopwatch_.passed(), style) +
+              report::line_of_verdict(worst, style);
+    options_.outputs.say(text);
+  }
+
   void run_guarded(const scenario::Scenario& scenario) {
     try {
       run_one(scenario);
@@ -109,7 +124,9 @@ class Suite {
   }
 
   void run_one(const scenario::Scenario& scenario) {
+    if (&scenario != &scenarios_.front() && !options_.quiet) options_.outputs.say("\n");
     options_.outputs.say_line(options_in_force(scenario, options_));
+    const runner::Stopwatch stopwatch;
     std::optional<runner::Progress> progress(std::in_place, progress_line(options_.quiet), options_.timeout,
                                              options_.repeat_of(scenario).value_or(1));
     runner::Runs merged = measure_all(scenario, *progress);
@@ -117,6 +134,7 @@ class Suite {
     if (merged.outcome) {
       all_.results.push_back(
           {scenario, *std::move(merged.outcome), {}, command_to_repeat(scenario, options_)});
+      all_.results.back().spent = stopwatch.passed();
       if (const auto& found = all_.results.back().outcome.programs;
           found && scenario.programs.server && !checks::mistakes_in(*found).empty())
         all_.results.back().program = programs_in_words(scenario);
@@ -169,9 +187,14 @@ class Suite {
   void conclude(report::Result& result) {
     result.judgement = verdict::judge(result.scenario, result.outcome, std::max<std::size_t>(rates_, 1));
     if (result.outcome.runs == 1) result.spread = median_spread(result.outcome, spreading_);
-    if (!options_.quiet) options_.outputs.say(report::to_text(result, options_.outputs.style()));
+    const report::TextStyle style = options_.outputs.style();
+    if (!options_.quiet) options_.outputs.say(report::to_text(result, style));
     if (!options_.quiet && !options_.repeat_of(result.scenario) && may_be_luck(result))
       options_.outputs.say_line("This was one run, and other seeds may fail. To try them, add --repeat 50.");
+    if (!options_.quiet && all_.several)
+      options_.outputs.say('\n' +
+                           report::line_of_counts(report::counts_in_words(result), result.spent, style) +
+                           report::line_of_verdict(result.judgement.verdict, style));
     const bool stopped = runner::interrupted() && result.outcome.interrupted;
     end(result.scenario, stopped ? kInterrupted : exit_code_of(result.judgement));
   }
@@ -196,15 +219,14 @@ class Suite {
   std::vector<std::string> to_repeat_;
   SuiteEvidence evidence_{scenarios_, options_};
   Spreading spreading_;  // of the current scenario
+  runner::Stopwatch stopwatch_;
   int exit_code_ = kPass;
 };
 
 }  // namespace
 
 std::string options_in_force(const scenario::Scenario& scenario, const RunOptions& options) {
-  std::string line =
-      fmt::format("{}: seed {}, {}, {} nodes, {} versions", scenario.file, scenario.seed,
-                  scenario::what_runs(scenario), scenario.cluster.nodes, scenario.publish.versions);
+  std::string line = report::heading_of(scenario);
   if (const std::uint32_t runs = options.repeat_of(scenario).value_or(1); runs > 1)
     line += fmt::format(", {} runs", runs);
   if (options.check_determinism) line += ", checked for determinism";

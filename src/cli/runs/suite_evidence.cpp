@@ -8,6 +8,7 @@
 #include "cli/output/kept_run.hpp"
 #include "cli/output/own_folder.hpp"
 #include "cli/output/secrets.hpp"
+#include "results/report/layout.hpp"
 #include "results/report/masking.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
@@ -91,11 +92,10 @@ void SuiteEvidence::add(std::size_t index, const report::Result& result) {
   if (result.outcome.runs > 1) one.command = command_to_run(folder + '/' + kScenarioFile);
   keep_run(folder, scenario::to_toml(*one.scenario.written), one, recorded);
   for (const char* const file : {"/page.html", "/report.md"}) kept_files_.emplace(index, folder + file);
-  options_.outputs.say_line(
-      fmt::format("{1} are in {0}; open {0}/page.html", folder,
-                  result.outcome.runs == 1
-                      ? "its logs, messages and scenario"
-                      : fmt::format("the logs, messages and scenario of seed {}", one.scenario.seed)));
+  next_steps_ += report::next_step(
+      "Logs",
+      fmt::format("{}/page.html (seed {}; the folder also has logs and messages)", folder, one.scenario.seed),
+      {});
 }
 
 void SuiteEvidence::add_error(const scenario::Scenario& scenario, const std::string& why) try {

@@ -28,6 +28,9 @@ class SuiteEvidence {
   /// Writes the pages of a suite, and returns the text for --html.
   std::string finish(const report::Results& results);
 
+  /// Returns the lines that lead to the folders that were filled.
+  const std::string& next_steps() const { return next_steps_; }
+
  private:
   std::string unique_name(const scenario::Scenario& scenario);
   std::string folder_of_pages() const;
@@ -40,6 +43,7 @@ class SuiteEvidence {
   std::map<std::string, std::string> pages_;  // by the names of their files
   std::multimap<std::size_t, std::string> linked_pages_;
   std::multimap<std::size_t, std::string> kept_files_;
+  std::string next_steps_;
 };
 
 /// Whether a file lies in a folder, or below it.

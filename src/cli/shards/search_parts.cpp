@@ -178,12 +178,9 @@ std::string text_of_search(const record::Record& search, const report::TextStyle
     const record::Example& failure = bug.example;
     const auto shards = std::ranges::count_if(
         search.parts, [&](const auto& part) { return part.second.found.contains(failure.signature); });
-    text += fmt::format("\n{} of {} shards found a failure with the signature {}:\n", shards,
+    text += fmt::format("\n{} of {} shards found a failure with the signature {}.\n", shards,
                         search.identity.shards, quote(failure.signature));
-    for (const std::string& line : failure.thresholds)
-      text += "  " + report::wrapped(line, 4, columns_of(1)) + '\n';
-    for (const std::string& line : failure.story) text += "  " + line + '\n';
-    if (!failure.repeat.empty()) text += "to reproduce: " + failure.repeat + '\n';
+    text += report::text_of_failure(failure, style);
   }
   return text;
 }

@@ -54,7 +54,8 @@ void warn_of_late_options(const TryOptions& options, const CLI::App& command) {
 }  // namespace
 
 std::string tried_command(const std::vector<std::string>& words) {
-  if (words.empty()) throw InputError("which program? For example: hearsay try ./my-node");
+  if (words.empty())
+    throw InputError(fmt::format("which program? For example: {} try ./my-node", program_name()));
   if (words[0].starts_with('-'))
     throw InputError(fmt::format("try: there is no option {}; --help lists all options", quote(words[0])));
   return checked_command(joined_command(words));

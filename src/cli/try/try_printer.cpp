@@ -22,30 +22,18 @@
 #include "programs/images/image.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/suite.hpp"
+#include "results/report/layout.hpp"
 #include "results/report/table.hpp"
 #include "runner/interrupt.hpp"
-#include "scenario/written.hpp"
 #include "search/generate.hpp"
 
 namespace hearsay::cli {
 namespace {
 
-std::string text_of_failure(const record::Example& failure) {
-  std::string text = failure.thresholds.empty()
-                         ? ""
-                         : fmt::format("\nhow much it takes to fail like \"{}\":\n", failure.test);
-  for (const std::string& line : failure.thresholds)
-    text += "  " + report::wrapped(line, 4, columns_of(1)) + '\n';
-  if (!failure.story.empty())
-    text += fmt::format("\nthe smallest run that fails like \"{}\":\n", failure.test);
-  for (const std::string& line : failure.story) text += "  " + line + '\n';
-  return text;
-}
-
 void print_loss(const questions::Loss& loss, const std::string& to_repeat, const TrialOutputs& outputs) {
   outputs.say("\n" +
               report::wrapped(
-                  fmt::format("The program does not promise that versions arrive, so a loss is no "
+                  fmt::format("The program does not promise that writes arrive, so a loss is no "
                               "failure. {} in \"{}\":",
                               loss.thresholds.empty() ? "It lost some" : "How much it takes to lose some, as",
                               loss.row.name),
@@ -53,7 +41,7 @@ void print_loss(const questions::Loss& loss, const std::string& to_repeat, const
               '\n');
   for (const std::string& line : loss.thresholds)
     outputs.say("  " + report::wrapped(line, 4, columns_of(1)) + '\n');
-  outputs.say(report::line_of_command("to reproduce: ", to_repeat, outputs.style()));
+  outputs.say(report::next_step("Reproduce", to_repeat, outputs.style()));
 }
 
 }  // namespace
@@ -102,11 +90,15 @@ void TryPrinter::recorded(bool has_news) {
 void TryPrinter::print_new(const std::vector<record::Line>& lines) {
   std::vector<record::Line> fresh;
   decltype(printed_) all;
-  for (const record::Line& line : lines)
+  for (const record::Line& line : lines) {
+    // The counts tell of the tests that a failure has cut off.
+    if (line.end == record::Line::End::not_run && part_.has_stopped && !outputs_.style().has_details)
+      continue;
     if (const std::tuple key(line.test, line.signature, line.end); ++all[key] > printed_[key]) {
       ++printed_[key];
       fresh.push_back(line);
     }
+  }
   if (!fresh.empty())
     heartbeat_.between([&] { outputs_.say(report::text_of_lines(fresh, outputs_.style())); });
 }
@@ -123,7 +115,8 @@ void tell_heading(const std::string& command, const Probed& probed, const TryOpt
   for (const std::string& other : probed.other_workloads)
     heading += fmt::format("; it also solves \"{0}\": to test that, add --workload {0}", other);
   if (!subject.from.empty()) heading += "; the old release is " + options.subject.from;
-  options.outputs.say(report::wrapped(heading, 2, columns_of(1)) + '\n');
+  options.outputs.say(report::wrapped(fmt::format("{}; seed {}", heading, options.seed), 2, columns_of(1)) +
+                      '\n');
   if (const std::string program = subject.server() ? name_and_version(subject.file, subject.command) : "";
       !program.empty())
     options.outputs.say(report::wrapped("program: " + program, 2, columns_of(1)) + '\n');
@@ -188,14 +181,12 @@ std::string TryPrinter::command_of_search(std::optional<std::uint64_t> rounds,
   return text;
 }
 
-/// Returns the command that makes a regression test of the first new failure. It is empty if that has no
-/// folder.
-std::string TryPrinter::command_to_keep(const record::Summary& summary) const {
-  const record::Bug* const failure = summary.first_new();
-  if (failure == nullptr || failure->example.folder.empty()) return "";
+/// Returns the command that makes a regression test of a failure. It is empty if that has no folder.
+std::string TryPrinter::command_to_keep(const record::Example& failure) const {
+  if (failure.folder.empty()) return "";
   const std::string command = tried_command(options_.command);
   const bool is_described = !subject_.file.files.empty() || (subject_.server() && !is_plain_node(command));
-  return fmt::format("{} keep {}{}", program_name(), shell_file(failure->example.folder),
+  return fmt::format("{} keep {}{}", program_name(), shell_file(failure.folder),
                      is_described ? ' ' + shell_file(program_in(command).program) : "");
 }
 
@@ -211,30 +202,18 @@ void TryPrinter::examined(const questions::Counterexample& failure, record::Exam
   progress("");
   heartbeat_.advance_aside({});
   save_part();
-  outputs_.say(text_of_failure(told));
+  outputs_.say(report::text_of_failure(told, outputs_.style()));
   Recorded played = std::exchange(played_, {});
   if (failure.has_run)
     effort_of_reports_ += outputs_.keep_run_of(
         told, failure.smallest ? std::move(played) : Recorded(),
         {failure.original, failure.smallest ? failure.smallest->thresholds : std::vector<search::Threshold>(),
          failure.work_left, failure.finding.places});
-
-  outputs_.say(fmt::format(
-      "\nto accept this failure, add to the description:\n  [[known]]\n  signature = {}\n  why = "
-      "\"…\"\n{}\n{}{}",
-      scenario::toml_string(told.signature),
-      failure.names_a_symptom ? "  # This signature names only a symptom, so it accepts other bugs, too.\n"
-                              : "",
-      report::line_of_command("to reproduce: ", told.repeat, outputs_.style()),
-      options_.keeps_going ? "\n" : ""));
+  if (options_.keeps_going) outputs_.say("\n");
 }
 
 void TryPrinter::joined(record::Example& symptom, const record::Example& failure) {
   heartbeat_.advance_aside({});
-  outputs_.say(
-      fmt::format("the same failure has a further signature; to accept it, also add:\n  [[known]]\n  "
-                  "signature = {}\n  why = \"…\"\n",
-                  scenario::toml_string(symptom.signature)));
   if (symptom.folder.empty() || failure.folder.empty() || symptom.folder == failure.folder) return;
   remove_own_folder(symptom.folder);
   symptom.folder = failure.folder;
@@ -248,13 +227,16 @@ int TryPrinter::conclude(const questions::Trial& trial) {
   tried.effort = trial.effort;
   tried.effort += effort_of_reports_;
   progress("");
+  tried.spent = trial.spent;
   print_new(tried.summary.lines);
   if (trial.loss && !runner::interrupted())
     print_loss(*trial.loss, command_to_repeat(trial.loss->row), outputs_);
   const bool is_by_clock = options_.time && trial.has_virtual_time && !part_.has_stopped;
-  outputs_.say(report::summary_of(tried.summary, outputs_.style(),
-                                  is_by_clock ? command_of_search(part_.rounds) : "",
-                                  command_to_keep(tried.summary)));
+  outputs_.say(
+      report::summary_of(tried.summary, outputs_.style(),
+                         {.repeat = is_by_clock ? command_of_search(part_.rounds) : "",
+                          .keep = [this](const record::Example& failure) { return command_to_keep(failure); },
+                          .spent = stopwatch_.passed()}));
   if (tried.summary.first_new() != nullptr)
     images::pin_used_images();  // JSON and parts hold its scenario, too.
   const int exit_code = outputs_.conclude(tried);
@@ -274,7 +256,7 @@ int TryPrinter::keep_warning() {
   outputs_.keep_scenario(warning);
   outputs_.keep_run_of(warning);
   if (warning.folder.empty()) return kCannotRun;
-  outputs_.say("to reproduce: " + warning.repeat + '\n');
+  outputs_.say('\n' + steps_for_folder(warning, outputs_.style()));
   return kPass;
 }
 

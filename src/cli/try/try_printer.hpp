@@ -47,7 +47,7 @@ class TryPrinter final : public questions::TryListener {
   void save_part();
   void print_new(const std::vector<record::Line>& lines);
   std::uint64_t rounds_until(const questions::Row& row) const;
-  std::string command_to_keep(const record::Summary& summary) const;
+  std::string command_to_keep(const record::Example& failure) const;
   std::string command_to_repeat(const questions::Row& row) const;
   std::string command_of_search(std::optional<std::uint64_t> rounds, const std::string& warning = "") const;
 

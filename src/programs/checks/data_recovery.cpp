@@ -237,7 +237,7 @@ Kind data_recovery() {
                        .unit = Figure::Unit::time,
                        .total = Figure::Total::greatest,
                        .zero = Figure::Zero::never,
-                       .in_row = "data is right",
+                       .in_row = "data converged",
                        .none = kNone},
                       slow},
           .applies =

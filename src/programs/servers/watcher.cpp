@@ -18,11 +18,12 @@ bool needs_requests(const scenario::Ask& ask) {
   return ask.form != scenario::Ask::Form::log && ask.form != scenario::Ask::Form::wire;
 }
 
-/// Returns what the pattern finds besides its group "life". What that group finds goes to `life`.
-std::vector<std::string_view> names_in(const scenario::Pattern& pattern, std::string_view text,
-                                       std::string& life) {
+/// Returns what the pattern finds besides its group "life". What that group finds goes to `life`. Unless the
+/// `other` pattern of the request has that group, too, it is an ordinary one.
+std::vector<std::string_view> names_in(const scenario::Pattern& pattern, const scenario::Pattern& other,
+                                       std::string_view text, std::string& life) {
   const std::optional<std::size_t> place = pattern.group_named(scenario::kLife);
-  if (!place) return pattern.all_in(text);
+  if (!place || !other.group_named(scenario::kLife)) return pattern.all_in(text);
   std::vector<std::string_view> names;
   for (std::vector<std::string_view>& groups : pattern.groups_in(text)) {
     life = std::exchange(groups[*place], "").substr(0, kMostFound);
@@ -191,11 +192,11 @@ void Watcher::take_line(NodeId node, std::string_view line) {
   }
   Matches change = {.node = node, .asked = cluster_.now()};
   std::vector<std::string_view> found =
-      gone ? names_in(*gone, nodes_[node].windows[0].add(*gone, line), change.life)
+      gone ? names_in(*gone, match, nodes_[node].windows[0].add(*gone, line), change.life)
            : std::vector<std::string_view>();
   change.is_gone = !found.empty();
   saw_gone_ |= change.is_gone;
-  if (found.empty()) found = gone ? names_in(match, text, change.life) : match.all_in(text);
+  if (found.empty()) found = gone ? names_in(match, *gone, text, change.life) : match.all_in(text);
   if (found.empty()) return;
   last_found_ = found.back().substr(0, kMostFound);
   for (const std::string_view each : found)

@@ -201,9 +201,9 @@ void note_coverage(const Row& row, const TestResult& result, const Subject& subj
     facts.counts[{Of::feature, kMarathon}] = 1;
 }
 
-std::string check_of(const verdict::Failure& bug) {
+std::string check_of(const measure::Finding& finding) {
   for (const checks::Kind& kind : checks::kinds())
-    if (std::ranges::count(kind.figures, bug.finding.figure, &checks::Figure::name) > 0)
+    if (std::ranges::count(kind.figures, finding.figure, &checks::Figure::name) > 0)
       return std::string(kind.subject);
   return "";
 }

@@ -23,7 +23,7 @@ void want_faults_of(const search::Menu& menu, Recorder& recorder);
 void note_coverage(const Row& row, const TestResult& result, const Subject& subject, Recorder& recorder);
 
 /// Returns the name under which the runs of the check of a failure are counted. It may be empty.
-std::string check_of(const verdict::Failure& bug);
+std::string check_of(const measure::Finding& finding);
 
 /// Notes the faults of a run that passed.
 void note_survival(const TestResult& result, record::Facts& facts);

@@ -41,8 +41,8 @@ std::string in_words(const Threshold& threshold, const search::TestCase& test, s
                          scenario::describe(scenario::node_of(search::kFastLinks)), verb,
                          scenario::describe(scenario::node_of(test.latency.value())));
     case Threshold::Of::quiet:
-      return fmt::format("survives a quiet time of {}, {} from {} on", format_duration(*threshold.passes),
-                         verb, format_duration(threshold.fails));
+      return fmt::format("survives a recovery period of {}, {} from {} on",
+                         format_duration(*threshold.passes), verb, format_duration(threshold.fails));
     case Threshold::Of::knob:
       return fmt::format("survives {0} = {1}, {2} with {0} = {3}", threshold.knob.name,
                          scenario::describe(threshold.knob.choices.front()), verb,
@@ -269,7 +269,7 @@ void examine_loss(Tester& tester, Loss& loss) {
                                  .keeps_nodes = tester.subject.nodes.has_value(),
                                  .only_thresholds = true,
                                  .lessons = {.to_show = kNever}}))
-    loss.thresholds = thresholds_in_words(*found, loss.row.test, "loses versions");
+    loss.thresholds = thresholds_in_words(*found, loss.row.test, "loses writes");
 }
 
 }  // namespace hearsay::questions

@@ -292,7 +292,7 @@ std::optional<Confirmed> FixedRows::run_aimed(const Confirmed& first) {
   Row row = first.row;
   const TestResult& missed = first.result;
   runner::ProgressLine line(tester_.listener);
-  line.say(row.name + ": aiming at the traffic");
+  line.say(row.name + ": repeating with a longer fault");
   Duration length = (missed.outcome.duration / kSecond + 1) * kSecond;
   if (is_too_short(row, missed)) {
     constexpr Duration kLongTimeout = 3 * kMinute;
@@ -360,7 +360,7 @@ record::Test FixedRows::judge_held(const Confirmed& run) {
             "not tested: " + why_untested(result.judgement) + refusals_in(result)};
   }
   if (result.found().has_fallen)
-    return {TestEnd::untested, "not tested: a known crash left no cluster to judge"};
+    return {TestEnd::untested, "not tested: a known crash left no cluster to check"};
   if (!result.bugs.empty()) {
     tester_.note_pass(run);
     return {TestEnd::flawed};
@@ -370,8 +370,8 @@ record::Test FixedRows::judge_held(const Confirmed& run) {
   if (!row.test.steps.empty() && !has_hit && !result.loses_versions()) {
     const bool lacks_traffic = !row.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
     return {TestEnd::untested, result.outcome.messages.sent == 0
-                                   ? "nothing to break: nodes sent each other no messages"
-                               : lacks_traffic ? "nothing to break: nodes sent each other " + row.if_idle
+                                   ? "does not apply: nodes sent each other no messages"
+                               : lacks_traffic ? "does not apply: nodes sent each other " + row.if_idle
                                                : "no node noticed the fault: it hit no message"};
   }
   const bool has_wrong_keys =
@@ -389,8 +389,8 @@ record::Test FixedRows::judge_held(const Confirmed& run) {
 
 std::string FixedRows::how_it_held_late(const Confirmed& run) const {
   if (subject_.has_members() || subject_.has_agree() || subject_.is_map() || run.result.loses_versions())
-    return what_held(run.row, run.result) + "; all was well only " + how_late(run.waited.value());
-  return "all versions on all nodes, but only " + how_late(run.waited.value()) + refusals_in(run.result);
+    return what_held(run.row, run.result) + "; the cluster recovered only " + how_late(run.waited.value());
+  return "all writes reached all nodes, but only " + how_late(run.waited.value()) + refusals_in(run.result);
 }
 
 }  // namespace hearsay::questions

@@ -59,7 +59,7 @@ std::vector<Row> rows_of_maelstrom(const Subject& subject, std::uint64_t seed) {
     rows.back().test.steps = std::move(steps);
     return rows.back().test;
   };
-  search::TestCase& calm = add("calm", "Nothing is wrong.");
+  search::TestCase& calm = add(kCalm, "Nothing is wrong.");
   if (!demands_of(subject, false)
            .empty())  // Only many writes of each node tell a mute one from an unlucky one.
     calm.versions = std::max(calm.versions, std::uint64_t{15} * calm.nodes);

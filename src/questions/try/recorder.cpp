@@ -23,9 +23,10 @@ void Recorder::want(const record::Item& item, const record::Wanted& wanted) {
   record::join(record_.wanted.try_emplace(item, wanted).first->second, wanted);
 }
 
-void Recorder::see(const record::Item& bug, const std::string& text, bool is_headline) {
-  facts_.bugs.try_emplace(bug,
-                          record::Sighting{1, part_.all_runs + 1, facts_.bugs.size(), is_headline, text});
+void Recorder::see(const record::Item& bug, const std::string& text, bool is_headline,
+                   const std::string& brief) {
+  facts_.bugs.try_emplace(
+      bug, record::Sighting{1, part_.all_runs + 1, facts_.bugs.size(), is_headline, text, 0, brief});
 }
 
 void Recorder::explain(const record::Item& bug, const Row& row, record::Example example) {

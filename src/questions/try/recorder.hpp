@@ -34,7 +34,7 @@ class Recorder {
   record::Facts& facts() { return facts_; }
 
   /// Notes that the present run shows a signature.
-  void see(const record::Item& bug, const std::string& text, bool is_headline);
+  void see(const record::Item& bug, const std::string& text, bool is_headline, const std::string& brief = "");
 
   /// Gives a signature its example. If it had one, the place to look stays the same.
   void explain(const record::Item& bug, const Row& row, record::Example example);

@@ -24,6 +24,7 @@ inline constexpr std::string_view kHalfAttached =
     "half attached";  ///< a fixed row in which no node need be missed
 inline constexpr std::string_view kDeadNode =
     "dead node";  ///< This test measures how soon nodes detect a kill.
+inline constexpr std::string_view kCalm = "calm";
 inline constexpr std::string_view kSearch = record::kGenerated;
 inline constexpr std::string_view kShrinking =
     "shrinking";  ///< It names the candidates of the minimizer that fail in another way.

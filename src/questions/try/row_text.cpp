@@ -26,7 +26,7 @@ std::string of_versions(const Row& row, const measure::Outcome& outcome) {
   const measure::Programs& programs = outcome.programs.value();
   const measure::Summary summary = measure::summarize(outcome);
   if (checks::losses_in(programs) > 0)
-    return fmt::format("{} of {} acknowledged versions had not reached all nodes {} after the {}",
+    return fmt::format("{} of {} acknowledged writes had not reached all nodes {} after the {}",
                        checks::losses_in(programs), summary.published,
                        shown_rounded(kUsualDeadline + row.quiet()),
                        row.test.steps.empty() ? "last write" : "faults");
@@ -37,18 +37,17 @@ std::string of_versions(const Row& row, const measure::Outcome& outcome) {
   const bool has_excuses = programs.count_of(checks::kBehind) + programs.count_of(checks::kOutsiders) +
                                programs.count_of(checks::kUnsynced) + programs.count_of(checks::kDamaged) >
                            0;
-  if (!row.test.is_durable || has_excuses) return "all nodes have the later versions";
+  if (!row.test.is_durable || has_excuses) return "all nodes have the later writes";
   std::string text = programs.tally_of(checks::kDiverged)
-                         ? fmt::format("all nodes serve the same after {} writes", summary.published)
-                         : fmt::format("all {} versions on all nodes", summary.published);
+                         ? fmt::format("all nodes serve the same values after {} writes", summary.published)
+                         : fmt::format("all {} writes reached all nodes", summary.published);
   const auto median = measure::latency(summary, 0.5);
   if (!row.test.is_timed || !median) return text;
   const Duration rounded = std::max((*median + kMillisecond - 1) / kMillisecond, Duration{1}) * kMillisecond;
-  return text + ", half of them within " +
-         (row.test.length ? shown_rounded(*median) : format_duration(rounded));
+  return text + ", p50 " + (row.test.length ? shown_rounded(*median) : format_duration(rounded));
 }
 
-/// "all see the kill after 6s", or "2 false deaths". Empty if the run does not show the figure.
+/// "failure detected in 6s", or "2 false positives". Empty if the run does not show the figure.
 std::string of_figure(const checks::Figure& figure, const Row& row, const measure::Programs& found) {
   const std::optional<measure::Tally> tally = found.tally_of(figure.name);
   if (figure.in_row.empty() || !tally || tally->count == 0) return "";
@@ -56,12 +55,11 @@ std::string of_figure(const checks::Figure& figure, const Row& row, const measur
   if (figure.unit == checks::Figure::Unit::count)
     return value == 0 ? fmt::format("no {}", figure.in_row)
                       : shown_count(static_cast<std::uint64_t>(value), figure.in_row);
-  const bool lacks_kill = figure.name == checks::kDetection &&
-                          std::ranges::count(row.test.steps, "kill", &search::Step::kind) == 0;
+  const bool has_left = figure.name == checks::kDetection &&
+                        std::ranges::count(row.test.steps, "stop", &search::Step::kind) > 0;
   return value == 0 || value == kNever
              ? ""
-             : fmt::format("{} after {}", lacks_kill ? "all see it gone" : figure.in_row,
-                           shown_rounded(value));
+             : fmt::format("{} in {}", has_left ? "leave detected" : figure.in_row, shown_rounded(value));
 }
 
 }  // namespace
@@ -92,7 +90,7 @@ std::string what_held(const Row& row, const TestResult& result) {
       result.found().count_of(checks::kBehind) + result.found().count_of(checks::kOutsiders) +
               result.found().count_of(checks::kUnsynced) ==
           0)
-    parts.emplace_back("all agree");
+    parts.emplace_back("all nodes agree");
   const auto breaks_an_invariant = [&result](const measure::Finding& each) {
     return result.scenario.programs.server.value().invariants.contains(each.request);
   };
@@ -108,17 +106,17 @@ std::string what_held(const Row& row, const TestResult& result) {
 
 std::string in_brief(const Row& row, const TestResult& result,
                      const std::optional<measure::Overtime>& overtime) {
-  constexpr std::size_t kMostColumns = 58;
+  constexpr std::size_t kMostColumns = 78;
   const measure::Programs& found = result.found();
   std::vector<std::string> parts;
-  if (overtime) parts.push_back("all was well only within " + format_duration(overtime->quiet));
+  if (overtime) parts.push_back("recovered only within " + format_duration(overtime->quiet));
   if (found.count_of(checks::kRefused) > 0)
     parts.push_back(fmt::format("nodes acknowledged {} of {} writes", row.test.versions - found.unanswered,
                                 row.test.versions));
   for (const checks::Figure* figure : checks::figures())
     if (const std::optional<measure::Tally> tally = found.tally_of(figure->name); tally && tally->sum > 0)
       parts.push_back(of_figure(*figure, row, found));
-  if (goes_unnoticed(row, result)) parts.emplace_back("no node missed another");
+  if (goes_unnoticed(row, result)) parts.emplace_back("no node marked another as dead");
   if (!result.outcome.versions.empty() && (row.test.is_durable || result.has_judged_versions()))
     parts.push_back(of_versions(row, result.outcome));
   std::string text;
@@ -136,11 +134,7 @@ std::string how_late(const measure::Overtime& overtime) {
 std::string what_failed(const verdict::Failure& failure, const TestResult& result) {
   const measure::Finding& first = failure.finding;
   if (!failure.is_mistake()) return first.text.empty() ? failure.text() : "without any fault, " + first.text;
-  if (first.has_untested_blame) {
-    std::string title = checks::title_of(first);
-    title.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(title.front())));
-    return title;
-  }
+  if (first.has_untested_blame) return failure_in_brief(failure, result);
   std::set<std::string> different;
   for (const measure::Finding& finding : result.found().findings_of(first.figure))
     if (failure.may_mend() || checks::signature_of(finding) == failure.signature())
@@ -155,13 +149,19 @@ std::string what_failed(const verdict::Failure& failure, const TestResult& resul
          (advises ? ". " + capitalized(first.flaw.should) : "");
 }
 
+std::string failure_in_brief(const verdict::Failure& failure, const TestResult& result) {
+  if (!failure.is_mistake()) return what_failed(failure, result);
+  std::string title = checks::title_of(failure.finding);
+  title.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(title.front())));
+  return title;
+}
+
 std::string why_untested(const verdict::Judgement& judgement) {
-  constexpr std::string_view kNot = "not judged: ";
   for (const bool must_fail : {true, !judgement.reasons.empty()})
     for (const verdict::Judged& judged : judgement.expectations)
       if (judged.verdict == verdict::Verdict::inconclusive &&
           (judged.severity == scenario::Severity::fail || !must_fail))
-        return judged.why.substr(judged.why.starts_with(kNot) ? kNot.size() : 0);
+        return judged.obstacle.empty() ? judged.why : judged.obstacle;
   return judgement.reasons.empty() ? "" : judgement.reasons.front();
 }
 
@@ -170,8 +170,8 @@ std::string waste_in(const Row& calm, const measure::Outcome& outcome) {
       std::max<std::uint64_t>(200, 10ULL * calm.test.nodes * (calm.test.nodes - 1));  // ten on each link
   const std::uint64_t each = outcome.messages.sent / std::max<std::size_t>(outcome.versions.size(), 1);
   if (each < many) return "";
-  return fmt::format(
-      "but that took {} messages for each version: do nodes send on versions that they already know?", each);
+  return fmt::format("but that took {} messages per write: do nodes forward writes that they already know?",
+                     each);
 }
 
 std::string in_short(const Row& row) {

@@ -28,6 +28,9 @@ std::string how_late(const measure::Overtime& overtime);
 
 std::string what_failed(const verdict::Failure& failure, const TestResult& result);
 
+/// Returns the same in a few words, without evidence and advice.
+std::string failure_in_brief(const verdict::Failure& failure, const TestResult& result);
+
 std::string why_untested(const verdict::Judgement& judgement);
 
 /// A warning if a run without faults sent far more messages than its nodes need. Else empty.

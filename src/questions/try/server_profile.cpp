@@ -50,7 +50,7 @@ class ServerRows {
 
   std::vector<Row> all() {
     const bool is_one = subject_.has_one_process();
-    add("calm", "Nothing is wrong.", 10 * kSecond).test.is_timed = true;
+    add(kCalm, "Nothing is wrong.", 10 * kSecond).test.is_timed = true;
     add("partition",
         is_one ? "Nothing reaches one node for about a minute."
                : "The cluster is split in two for about a minute.",

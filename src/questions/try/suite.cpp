@@ -87,10 +87,12 @@ Row drawn_row(const Subject& subject, const search::Menu& menu, std::uint64_t se
   return row;
 }
 
-std::vector<std::string> row_names() {
+/// The two subjects have all that some test needs.
+std::vector<ListedTest> listed_tests() {
   Subject maelstrom = {.command = "new", .workload = "broadcast", .crash = true, .from = "old"};
   Subject server = maelstrom;
   server.workload = scenario::kWorkloadOfMaps;
+  server.file.publish.versions = 1;
   server.file.programs.transport = scenario::Transport::packets;
   server.file.programs.server.emplace().members.emplace();
   server.file.programs.server->actions = {
@@ -98,12 +100,21 @@ std::vector<std::string> row_names() {
        {.role = "any", .within = kSecond, .effect = std::make_shared<scenario::Ask>(), .calm = kSecond}},
       {"other", {.within = kSecond, .only_warns = true}}};
   server.file.programs.server->roles = {{"any", {.match = "(.+)"}}};
-  std::vector<std::string> names;
-  for (const Subject& subject : {maelstrom, server})
-    for (const Row& row : fixed_rows(subject, 1))
-      if (std::ranges::count(names, row.name) == 0) names.push_back(row.name);
-  names.emplace_back(kSearch);
-  return names;
+  std::vector<ListedTest> all;
+  for (const Subject& both : {server, maelstrom}) {
+    Subject one_release = both;
+    one_release.from.clear();
+    for (const Subject& subject : {one_release, both})
+      for (const Row& row : fixed_rows(subject, 1)) {
+        auto listed = std::ranges::find(all, row.name, &ListedTest::name);
+        if (listed == all.end()) listed = all.insert(listed, {row.name});
+        std::string& about = subject.server() ? listed->for_servers : listed->for_maelstrom;
+        if (about.empty()) about = row.about;
+      }
+  }
+  const std::string about = "Runs with randomly generated faults, and with pairs of faults.";
+  all.push_back({std::string(kSearch), about, "Runs with randomly generated faults."});
+  return all;
 }
 
 Row row_named(std::string_view name, Subject subject, std::uint64_t seed) {

@@ -20,8 +20,15 @@ search::Menu menu_of(const Subject& subject, const search::Traffic& traffic = {}
 /// The run of the search with this seed.
 Row drawn_row(const Subject& subject, const search::Menu& menu, std::uint64_t seed);
 
-/// The names of the fixed rows of all programs, and that of the search.
-std::vector<std::string> row_names();
+/// A test of `try`, and what it does to each kind of program. A text is empty if that kind lacks the test.
+struct ListedTest {
+  std::string name;
+  std::string for_servers = {};
+  std::string for_maelstrom = {};
+};
+
+/// Returns all tests that `try` has for some program.
+std::vector<ListedTest> listed_tests();
 
 /// The fixed row of this name, or a run of the search. Throws InputError if the subject has no such row.
 Row row_named(std::string_view name, Subject subject, std::uint64_t seed);

@@ -23,10 +23,8 @@ namespace {
 /// A fixed row explains more than a drawn run, and shrinks sooner.
 bool is_simpler(const Row& row, const Row& other) { return row.is_fixed() && !other.is_fixed(); }
 
-record::Example::Urgency urgency_of(const std::string& signature, const TestResult& result,
-                                    const Subject& subject) {
+record::Example::Urgency urgency_of(const measure::Finding* finding, const Subject& subject) {
   using Urgency = record::Example::Urgency;
-  const measure::Finding* const finding = checks::finding_with(signature, result.found().findings);
   if (finding == nullptr) return Urgency::usual;
   if (finding->excused) return Urgency::expected;
   if (!finding->request.empty()) return Urgency::broken;
@@ -55,11 +53,14 @@ std::uint64_t Tester::budget_by_time(const Row& row) const {
 void Tester::warn(const std::string& signature, const Confirmed& run, const std::string& text,
                   bool is_headline) {
   const record::Item warning = {record::Item::Of::warning, signature};
-  if (recorder.example_of(warning) == nullptr)
+  if (recorder.example_of(warning) == nullptr) {
+    const measure::Finding* const finding = checks::finding_with(signature, run.result.found().findings);
     recorder.explain(warning, run.row,
                      {.text = text,
                       .scenario = toml_of(run.row, subject),
-                      .urgency = urgency_of(signature, run.result, subject)});
+                      .check = finding == nullptr ? "" : check_of(*finding),
+                      .urgency = urgency_of(finding, subject)});
+  }
   recorder.see(warning, text, is_headline);
 }
 
@@ -113,11 +114,13 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
   return failure;
 }
 
-void Tester::note_failure(Counterexample failure, record::Example example, bool is_headline) {
+void Tester::note_failure(Counterexample failure, record::Example example, bool is_headline,
+                          const std::string& brief) {
   recorder.see(
       failure.bug,
       failure.is_new() ? example.text : fmt::format("known ({}): {}", example.why_known, example.text),
-      is_headline);
+      is_headline, failure.is_new() ? brief : "");
+  example.names_a_symptom = failure.names_a_symptom;
   const auto earlier = std::ranges::find(trial.failures, failure.bug, &Counterexample::bug);
   const bool is_first = earlier == trial.failures.end();
   const bool is_further = !is_first && (!is_simpler(failure.row, earlier->row) || earlier->is_examined);
@@ -163,11 +166,15 @@ bool Tester::note_bugs(const Confirmed& run) {
     record::Example example = {.kind = bug.is_loss && failure.has_untested_blame ? "" : bug.finding.flaw.kind,
                                .text = lead_of(row) + what_failed(bug, run.result),
                                .why_known = bug.is_new() ? "" : subject.file.search.known.at(bug.entry)};
-    example.check = check_of(bug);
+    example.check = check_of(bug.finding);
+    std::string brief = lead_of(row) + failure_in_brief(bug, run.result);
     const bool is_first = !confirmer.has_seen(bug);
     if (is_first) {
-      if (!subject.from.empty() && trial.failures.empty())
-        example.text += "; " + how_each_does_alone(runner, subject, row);
+      if (!subject.from.empty() && trial.failures.empty()) {
+        const std::string alone = "; " + how_each_does_alone(runner, subject, row);
+        example.text += alone;
+        brief += alone;
+      }
       if (!bug.is_new() && bug.entry != bug.signature() && !bug.finding.lacks_frame())
         example.text +=
             fmt::format(". Its entry may also accept other bugs; a narrower one is: signature = {}",
@@ -176,7 +183,7 @@ bool Tester::note_bugs(const Confirmed& run) {
     }
     if (!bug.is_new()) recorder.facts().counts[{record::Item::Of::entry, bug.entry}] = 1;
     note_failure(std::move(failure), std::move(example),
-                 row.is_fixed() && (is_first || (are_all_old && &bug == &bugs.front())));
+                 row.is_fixed() && (is_first || (are_all_old && &bug == &bugs.front())), brief);
   }
   return std::ranges::any_of(bugs, &verdict::Failure::is_new);
 }

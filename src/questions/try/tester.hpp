@@ -66,7 +66,8 @@ struct Tester {
   bool note_bugs(const Confirmed& run);
 
   /// Notes a failure of the present run. The first or the simplest run with a signature explains it.
-  void note_failure(Counterexample failure, record::Example example, bool is_headline);
+  void note_failure(Counterexample failure, record::Example example, bool is_headline,
+                    const std::string& brief = "");
 
   Counterexample counterexample_of(const verdict::Failure& bug, const Confirmed& run) const;
 };

@@ -3,6 +3,7 @@
 // Which faults a user's program survives.
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -110,10 +111,11 @@ class TryListener : public runner::Listener {
 
 /// What this process knows besides the record.
 struct Trial {
-  bool has_virtual_time = false;              ///< else each run takes seconds, and there is no search
-  std::vector<Counterexample> failures = {};  ///< in the order in which they came
-  std::optional<Loss> loss = {};              ///< There is none after a new failure.
-  measure::Effort effort = {};                ///< It counts the runs whose results were used.
+  bool has_virtual_time = false;               ///< else each run takes seconds, and there is no search
+  std::vector<Counterexample> failures = {};   ///< in the order in which they came
+  std::optional<Loss> loss = {};               ///< There is none after a new failure.
+  measure::Effort effort = {};                 ///< It counts the runs whose results were used.
+  std::map<std::string, Duration> spent = {};  ///< The wall time of each test, by its name.
 
   /// The first failure that [[known]] does not accept; null: there is none.
   Counterexample* first_new();

@@ -24,7 +24,9 @@ class Turns final : private runner::Watch {
   explicit Turns(Tester& tester) : tester_(tester), rows_(tester) {}
 
   void run() {
+    const runner::Stopwatch stopwatch;
     std::optional<std::vector<Row>> rows = rows_.begin();
+    tester_.trial.spent[std::string(kCalm)] = stopwatch.passed();
     if (!rows) return;
     for (const Row& row : *rows) size_of_rows_ += row.size();
     const auto dear = std::ranges::find(*rows, true, &Row::is_extra);
@@ -103,6 +105,8 @@ class Turns final : private runner::Watch {
     std::size_t taken = 0;
     const auto take = [&, computed_long = tester_.confirmer.computes_long()](std::size_t i,
                                                                              runner::Runs run) {
+      const runner::Stopwatch stopwatch;
+      const Duration of_first_run = run.spent;
       if (loans_[i].is_outdated()) run = skips(i) ? runner::Runs() : run_again(scenarios[i]);
       if (tester_.runner.interrupted()) return false;
       taken = i + 1;
@@ -113,6 +117,7 @@ class Turns final : private runner::Watch {
         rows_.take(turns_[i].row, turns_[i].request, std::move(run));
       else if (!has_failed_)
         search_.value().take(turns_[i], std::move(run));
+      tester_.trial.spent[turns_[i].row.name] += of_first_run + stopwatch.passed();
       if (!turns_[i].round) size_done_ += turns_[i].row.size();
       has_failed_ = tester_.must_stop();
       if (tester_.has_stopped_here() || is_time_to_shrink() ||

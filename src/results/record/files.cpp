@@ -32,10 +32,13 @@ struct Declared<Test::End> {
 
 template <>
 struct Declared<Sighting> {
-  static constexpr std::tuple kFields = {
-      Field{"runs", &Sighting::runs},   Field{"at", &Sighting::at},
-      Field{"place", &Sighting::place}, Field{"headline", &Sighting::is_headline},
-      Field{"text", &Sighting::text},   Field{"drawn_before", &Sighting::drawn_before}};
+  static constexpr std::tuple kFields = {Field{"runs", &Sighting::runs},
+                                         Field{"at", &Sighting::at},
+                                         Field{"place", &Sighting::place},
+                                         Field{"headline", &Sighting::is_headline},
+                                         Field{"text", &Sighting::text},
+                                         Field{"drawn_before", &Sighting::drawn_before},
+                                         Field{"brief", &Sighting::brief}.optional()};
 };
 
 template <>
@@ -87,7 +90,8 @@ struct Declared<Example> {
                                          Field{"check", &Example::check},
                                          Field{"may_shrink", &Example::may_shrink},
                                          Field{"same_as", &Example::same_as}.optional(),
-                                         Field{"urgency", &Example::urgency}.optional()};
+                                         Field{"urgency", &Example::urgency}.optional(),
+                                         Field{"names_a_symptom", &Example::names_a_symptom}.optional()};
 };
 
 template <>

@@ -45,8 +45,13 @@ void combine(Facts& own, const Facts& other, Combine counts) {
   unite(own.counts, other.counts, [&](std::uint64_t& one, std::uint64_t two) { one = counts(one, two); });
   unite(own.bugs, other.bugs, [&](Sighting& one, const Sighting& two) {
     const Sighting& first = std::tie(two.at, two.place) < std::tie(one.at, one.place) ? two : one;
-    one = {counts(one.runs, two.runs),         first.at,   first.place,
-           one.is_headline || two.is_headline, first.text, std::min(one.drawn_before, two.drawn_before)};
+    one = {counts(one.runs, two.runs),
+           first.at,
+           first.place,
+           one.is_headline || two.is_headline,
+           first.text,
+           std::min(one.drawn_before, two.drawn_before),
+           first.brief};
   });
   if (own.reach && other.reach) combine(*own.reach, *other.reach, counts);
   if (!own.reach) own.reach = other.reach;

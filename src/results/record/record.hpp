@@ -61,7 +61,8 @@ struct Sighting {
   bool is_headline = false;  ///< It is the result of a fixed test, which shows it even if it has come before.
   std::string text = {};
   std::uint64_t drawn_before =
-      0;  ///< All shards together had drawn this many runs before the first one with it.
+      0;                   ///< All shards together had drawn this many runs before the first one with it.
+  std::string brief = {};  ///< The terminal shows this for a new failure, since its timeline tells the rest.
 };
 
 /// How far the generated runs went that passed.
@@ -147,6 +148,7 @@ struct Example {
   std::string same_as =
       {};  ///< The signature of the failure of which this is a further symptom. It may be empty.
   Urgency urgency = Urgency::usual;
+  bool names_a_symptom = false;  ///< Other bugs may have the same signature.
 };
 
 /// What one shard has done besides the fixed tests.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -30,11 +31,11 @@ std::string text_of_reach(const Reach& reach) {
   if (reach.most_writes > 0) text += fmt::format(", up to {} writes", reach.most_writes);
   if (reach.longest_fault >= kSecond)
     text += ", faults of up to " + format_duration(reach.longest_fault / kSecond * kSecond);
-  text += fmt::format("; {} of {} hit something", reach.steps_that_hit, shown_count(reach.steps, "step"));
+  text += fmt::format("; {} of {} had an effect", reach.steps_that_hit, shown_count(reach.steps, "step"));
   for (const auto& [what, wait] : reach.longest_waits)
-    text += fmt::format("; {} after at most {}", what, format_duration(wait));
+    text += fmt::format("; {} within {}", what, format_duration(wait));
   if (reach.runs_with_losses > 0)
-    text += fmt::format("; {} lost versions", shown_count(reach.runs_with_losses, "run"));
+    text += fmt::format("; {} lost writes", shown_count(reach.runs_with_losses, "run"));
   if (reach.agreed_within > 0)
     text += fmt::format("; in the slowest, nodes agreed after more than {} and at most {} without faults",
                         format_duration(reach.agreed_after), format_duration(reach.agreed_within));
@@ -59,6 +60,7 @@ class Conclusions {
     list_generated_runs();
     list_open_tests();
     list_wanted();
+    count_tests();
     list_missing_parts();
     if (!summary_.undecided.empty() || !summary_.unfinished.empty())
       summary_.verdict = verdict::Verdict::inconclusive;
@@ -125,7 +127,7 @@ class Conclusions {
                     (unjudged == 0 ? "" : fmt::format("; {} more had no verdict", unjudged))});
     } else if (unjudged > 0) {
       add_line({Line::End::untested, test,
-                generated_.fallen > 0 ? "no run came to a verdict: crashes left no cluster to judge"
+                generated_.fallen > 0 ? "no run came to a verdict: crashes left no cluster to check"
                                       : "no run came to a verdict; give it more time with --for"});
     }
   }
@@ -200,6 +202,18 @@ class Conclusions {
       summary_.bugs.push_back({Of::warning, {std::string(signature), "", test, text}, 1, total_.runs});
   }
 
+  void count_tests() {
+    std::map<std::string, std::set<Line::End>> ends;
+    for (const Line& line : summary_.lines)
+      if (line.test == kGenerated || record_.tests.contains(line.test)) ends[line.test].insert(line.end);
+    TestCounts& counts = summary_.tests;
+    for (const auto& [test, own] : ends)
+      ++(own.contains(Line::End::failed)    ? counts.failed
+         : own.contains(Line::End::warning) ? counts.warned
+         : own.contains(Line::End::passed)  ? counts.passed
+                                            : counts.skipped);
+  }
+
   void list_missing_parts() {
     const std::vector<std::uint32_t> missing = record_.missing();
     if (scope_ == Scope::own_part) {
@@ -250,7 +264,7 @@ std::vector<Line> lines_of_runs(const Record& record) {
       if (is_first || sighting.is_headline)
         sorted.emplace(std::tuple(sighting.at, place, sighting.place),
                        Line{item.of == Of::failure ? Line::End::failed : Line::End::warning, test,
-                            sighting.text, item.name});
+                            sighting.text, item.name, sighting.brief});
     }
   };
   for (const auto& [name, test] : record.tests) {

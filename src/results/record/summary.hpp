@@ -27,7 +27,7 @@ struct Line {
   std::string test = {};
   std::string text = {};
   std::string signature = {};
-  std::string brief = {};  ///< The terminal shows this for a pass.
+  std::string brief = {};  ///< The terminal shows this, unless it is empty for a failure.
 };
 
 /// A failure, a known failure or a warning.
@@ -51,6 +51,14 @@ struct Gap {
   std::string needs;
 };
 
+/// Each test counts once, with its worst result.
+struct TestCounts {
+  std::uint64_t failed = 0;
+  std::uint64_t warned = 0;
+  std::uint64_t passed = 0;
+  std::uint64_t skipped = 0;
+};
+
 struct Summary {
   Identity identity = {};
   verdict::Verdict verdict = verdict::Verdict::pass;
@@ -68,6 +76,7 @@ struct Summary {
   std::uint64_t pairs = 0;  ///< The number of pairs of steps that the search could test.
   std::uint64_t tested_pairs = 0;
   std::vector<std::string> caveats = {};
+  TestCounts tests = {};
 
   /// Returns null if there is none.
   const Bug* first_new() const;

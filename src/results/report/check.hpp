@@ -43,11 +43,17 @@ std::string worst_runs(const verdict::Change& change);
 /// Returns the change whose worst run says most. It is null if nothing is worse, or may be so.
 const verdict::Change* most_telling(const std::vector<verdict::Change>& changes);
 
-/// First the notes and the missing scenarios, then one line for each comparison, then commands that show what
+/// Returns the worst verdict. A scenario without a result is inconclusive.
+verdict::Verdict verdict_on(const Checks& checks);
+
+/// Returns "1 of 3 scenarios regressed".
+std::string counts_in_words(const Checks& checks);
+
+/// One line for each scenario, with its notes and its changed metrics. Then come the commands that show what
 /// got worse.
 std::string to_text(const Checks& checks, const TextStyle& style);
 
-/// The same in Markdown, with the table first, for the summary of a CI job.
+/// The same in Markdown, with the verdict first, for the summary of a CI job.
 std::string to_markdown(const Checks& checks);
 
 /// An array of result objects, each with its `check`: against, verdict, told, reasons and subjects, each with

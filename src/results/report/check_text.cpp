@@ -11,73 +11,128 @@
 #include "programs/checks/kinds.hpp"
 #include "results/report/check.hpp"
 #include "results/report/comparison_cells.hpp"
+#include "results/report/layout.hpp"
 #include "results/report/markdown.hpp"
 #include "results/report/table.hpp"
+#include "results/verdict/comparing.hpp"
 
 namespace hearsay::report {
 namespace {
 
 using verdict::Change;
 
-Table table_of(const std::vector<Check>& checks, const TextStyle& style) {
-  Table table({{"verdict", Align::left},
-               {"scenario", Align::left, 1},
-               {"", Align::left},
-               {"before", Align::right},
-               {"now", Align::right},
-               {"", Align::left}});
-  for (const Check& check : checks) {
-    std::string verdict = coloured(check.verdict, verdict::to_string(check.verdict), style);
-    std::string scenario = printable(check.result.scenario.name);
-    if (check.changes.empty()) table.add({verdict, scenario, "", "", "", ""});
-    for (const Change& change : check.changes) {
-      if (change.of == Change::Of::signature) continue;  // A note has the whole signature.
-      const std::string worse = change.of == Change::Of::expectation ? "new, and fails"
-                                : change.of == Change::Of::unjudged  ? "no longer judged"
-                                                                     : "worse";
-      table.add({std::exchange(verdict, ""), std::exchange(scenario, ""), printable(name(change)),
-                 shown_value(change, change.before), shown_value(change, change.now),
-                 change.worse    ? coloured(verdict::Verdict::fail, worse, style)
-                 : change.unsure ? coloured(verdict::Verdict::inconclusive, "maybe worse", style)
-                                 : ""});
-    }
+using verdict::Verdict;
+
+constexpr std::string_view kLegend =
+    "A change is a regression if it is statistically significant (one false alarm in 10,000 commands), and "
+    "larger than allowed. A gain in commits or latency justifies up to three times the traffic. A mean or a "
+    "tail that is three times worse never passes.";
+
+/// "-0.77 pt" or "+66%". It is empty if the two values have no such difference.
+std::string size_of(const Change& change) {
+  const auto never = static_cast<double>(kNever);
+  switch (change.of) {
+    case Change::Of::share:
+    case Change::Of::finding:
+      return fmt::format("{:+.2f} pt", 100 * (change.now - change.before));
+    case Change::Of::latency:
+    case Change::Of::wait:
+    case Change::Of::count:
+    case Change::Of::messages:
+      return change.before <= 0 || change.before >= never || change.now >= never
+                 ? ""
+                 : fmt::format("{:+.0f}%", 100 * (change.now / change.before - 1));
+    default:
+      return "";
   }
+}
+
+/// How much worse it may get. Only a row that is worse, or may be, shows that.
+std::string allowance_of(const Change& change) {
+  if (!change.worse && !change.unsure) return "";
+  switch (change.of) {
+    case Change::Of::share:
+      return fmt::format("-{:g} pt", 100 * verdict::kShareThatMatters);
+    case Change::Of::latency:
+    case Change::Of::wait:
+    case Change::Of::count:
+      return fmt::format("{:+.0f}%", 100 * (verdict::kLatencyThatMatters - 1));
+    case Change::Of::messages:
+      return fmt::format("{:+.0f}%", 100 * (verdict::kMessagesThatMatter - 1));
+    default:
+      return "";
+  }
+}
+
+std::string remark_on(const Change& change, const TextStyle& style) {
+  const std::string_view worse = change.of == Change::Of::expectation ? "new, and fails"
+                                 : change.of == Change::Of::unjudged  ? "no longer checked"
+                                                                      : "worse";
+  return change.worse    ? coloured(Verdict::fail, worse, style)
+         : change.unsure ? coloured(Verdict::inconclusive, "maybe worse", style)
+                         : "";
+}
+
+/// Without details, only the metrics that have changed get a row. A note has a whole signature.
+std::vector<Change> shown_changes(const Check& check, const TextStyle& style) {
+  std::vector<Change> all = check.changes;
+  std::erase_if(all, [&](const Change& each) {
+    const bool is_same =
+        !each.worse && !each.unsure && shown_value(each, each.before) == shown_value(each, each.now);
+    return each.of == Change::Of::signature || (is_same && !style.has_details);
+  });
+  return all;
+}
+
+Table table_of(const std::vector<Change>& changes, const TextStyle& style) {
+  Table table({{"", Align::left},
+               {"baseline", Align::right},
+               {"now", Align::right},
+               {"change", Align::right, 1},
+               {"allowed", Align::right, 2},
+               {"", Align::left}});
+  for (const Change& change : changes)
+    table.add({printable(name(change)), shown_value(change, change.before), shown_value(change, change.now),
+               size_of(change), allowance_of(change), remark_on(change, style)});
   return table;
 }
 
-constexpr std::string_view kLegend =
-    "A change counts as worse if it is sure (one false alarm in 10,000 commands)\n"
-    "and large enough: 0.1 points of commit rate or nodes reached, 10 % of\n"
-    "latency, or 1 % more messages for no gain. A gain excuses three times the\n"
-    "traffic. A mean or a tail that is three times worse is never a pass.\n";
-
-std::string legend_of(const Checks& checks) {
+/// The rules have decided something if a metric looks worse, but not significantly.
+std::string legend_of(const Checks& checks, const TextStyle& style) {
+  const auto is_in_doubt = [](const Check& check) {
+    return check.verdict == Verdict::inconclusive && std::ranges::any_of(check.changes, &Change::unsure);
+  };
+  if (!style.has_details && std::ranges::none_of(checks.all, is_in_doubt)) return "";
   const bool has_servers = std::ranges::any_of(
       checks.all, [](const Check& check) { return scenario::never_rests(check.result.scenario); });
-  return std::string(kLegend) + (has_servers ? legend_of_servers() : "");
+  return '\n' + wrapped(kLegend, 0, style.width) + '\n' + (has_servers ? legend_of_servers() : "");
 }
 
-std::vector<std::string> notes(const Checks& checks) {
+std::vector<std::string> notes_on(const Check& check) {
   std::vector<std::string> all;
-  for (const Check& check : checks.all) {
-    const std::string scenario = printable(check.result.scenario.name) + ": ";
-    for (const std::string& line : check.told) all.push_back(scenario + printable(line));
-    const measure::Summary summary = measure::summarize(check.result.outcome);
-    if (summary.never_entered > 0)
-      all.push_back(fmt::format("{}{} of {} versions never entered the cluster", scenario,
-                                summary.never_entered, summary.published));
-    for (const Change& change : check.changes)
-      if (change.of == Change::Of::signature)
-        all.push_back(scenario + "worse: " + printable(change_text(change)));
-    for (const std::string& line : check.reasons)
-      all.push_back(scenario + "inconclusive: " + printable(line));
-    for (const std::string& bug : check.result.judgement.bugs) all.push_back(scenario + bug_report(bug));
-  }
-  for (const Missing& missing : checks.missing)
-    all.push_back(printable(missing.scenario.name) +
-                  (missing.why.empty() ? ": not run" : ": no result: " + printable(missing.why)));
+  for (const std::string& line : check.told) all.push_back(printable(line));
+  const measure::Summary summary = measure::summarize(check.result.outcome);
+  if (summary.never_entered > 0)
+    all.push_back(fmt::format("{} of {} versions reached no node", summary.never_entered, summary.published));
+  for (const Change& change : check.changes)
+    if (change.of == Change::Of::signature) all.push_back("worse: " + printable(change_text(change)));
+  for (const std::string& line : check.reasons) all.push_back("inconclusive: " + printable(line));
+  for (const std::string& bug : check.result.judgement.bugs) all.push_back(bug_report(bug));
   return all;
 }
+
+std::string headline_of(const Check& check) {
+  return fmt::format("{}: {} in {}", printable(check.result.scenario.name),
+                     verdict::word_for(check.verdict, "no regression", "a regression", "inconclusive"),
+                     shown_count(check.result.outcome.runs, "run"));
+}
+
+std::string headline_of(const Missing& missing) {
+  return printable(missing.scenario.name) +
+         (missing.why.empty() ? ": not run" : ": no result: " + printable(missing.why));
+}
+
+std::string_view mark_of(const Check& check) { return verdict::word_for(check.verdict, "✓", "✗", "?"); }
 
 /// Returns the seeds and the command of the runs that say most, for each scenario that is no pass.
 std::vector<std::pair<std::string, std::string>> to_see(const Checks& checks) {
@@ -145,7 +200,7 @@ std::string name(const Change& change) {
 
 std::string change_text(const Change& change) {
   if (change.of == Change::Of::expectation) return change.subject + " is new and does not hold";
-  if (change.of == Change::Of::unjudged) return change.subject + " is no longer judged";
+  if (change.of == Change::Of::unjudged) return change.subject + " is no longer checked";
   if (change.of == Change::Of::signature)
     return fmt::format("a new failure in {}: {}", shown_count(static_cast<std::uint64_t>(change.now), "run"),
                        change.subject);
@@ -153,23 +208,52 @@ std::string change_text(const Change& change) {
                      shown_value(change, change.now));
 }
 
+Verdict verdict_on(const Checks& checks) {
+  Verdict worst = checks.missing.empty() ? Verdict::pass : Verdict::inconclusive;
+  for (const Check& check : checks.all) worst = std::min(worst, check.verdict);
+  return worst;
+}
+
+std::string counts_in_words(const Checks& checks) {
+  std::string text =
+      fmt::format("{} of {} regressed", std::ranges::count(checks.all, Verdict::fail, &Check::verdict),
+                  shown_count(checks.all.size() + checks.missing.size(), "scenario"));
+  if (const auto undecided = std::ranges::count(checks.all, Verdict::inconclusive, &Check::verdict);
+      undecided > 0)
+    text += fmt::format("; {} inconclusive", undecided);
+  if (!checks.missing.empty()) text += fmt::format("; {} without a result", checks.missing.size());
+  return text;
+}
+
 std::string to_text(const Checks& checks, const TextStyle& style) {
-  std::string text;
-  for (const std::string& note : notes(checks)) text += wrapped(note, 2, style.width) + '\n';
-  if (checks.all.empty()) return text;
-  if (!text.empty()) text += '\n';
-  text += table_of(checks.all, style).text("", style.width) + "\n" + legend_of(checks);
+  std::string text = "\n";
+  for (const Check& check : checks.all) {
+    text += marked_line(check.verdict, mark_of(check), headline_of(check), style);
+    for (const std::string& note : notes_on(check)) text += "     " + wrapped(note, 7, style.width) + '\n';
+    if (const std::vector<Change> changes = shown_changes(check, style); !changes.empty())
+      text += table_of(changes, style).text("     ", style.width);
+  }
+  for (const Missing& missing : checks.missing)
+    text += marked_line(Verdict::pass, "–", headline_of(missing), style);
+  text += legend_of(checks, style) + '\n';
   for (const auto& [seeds, command] : to_see(checks))
-    text += wrapped(seeds, 2, style.width) + "\nto see it: " + command + '\n';
+    text += next_step("Worst run", command, style) + remark_on_step(seeds, style);
   return text;
 }
 
 std::string to_markdown(const Checks& checks) {
-  std::string text;
-  if (!checks.all.empty()) text = table_of(checks.all, {}).markdown() + '\n' + legend_of(checks);
-  const std::vector<std::string> told = notes(checks);
-  if (!text.empty() && !told.empty()) text += '\n';
-  for (const std::string& note : told) text += "- " + markdown_text(note) + '\n';
+  std::string text =
+      fmt::format("**verdict: {}**. {}.\n", verdict::to_string(verdict_on(checks)), counts_in_words(checks));
+  for (const Check& check : checks.all) {
+    text += fmt::format("\n### {} {}\n", mark_of(check), markdown_text(headline_of(check)));
+    if (const std::vector<Change> changes = shown_changes(check, {}); !changes.empty())
+      text += '\n' + table_of(changes, {}).markdown();
+    const std::vector<std::string> notes = notes_on(check);
+    if (!notes.empty()) text += '\n';
+    for (const std::string& note : notes) text += "- " + markdown_text(note) + '\n';
+  }
+  for (const Missing& missing : checks.missing) text += "\n- " + markdown_text(headline_of(missing)) + '\n';
+  text += legend_of(checks, {});
   for (const auto& [seeds, command] : to_see(checks))
     text += '\n' + markdown_text(seeds) + "\n\nTo see it:\n" + markdown_code(command);
   return text;

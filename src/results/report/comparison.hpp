@@ -58,7 +58,10 @@ verdict::Interval difference_limits(const Comparison& comparison, const Row& row
 std::vector<std::string> gate_failures(const Comparison& comparison);
 
 /// Returns a line for each row that is worse, with the command for its worst run. No line may be wrapped.
-std::string commands_for_worst_runs(const Comparison& comparison);
+std::string commands_for_worst_runs(const Comparison& comparison, const TextStyle& style);
+
+/// Returns "3 rows of 440 runs each. Compared with row 1: 2 worse, 0 better, 0 undecided".
+std::string counts_in_words(const Comparison& comparison);
 
 /// A table with a small plot, and an explanation below.
 std::string to_text(const Comparison& comparison, const TextStyle& style);

@@ -4,6 +4,7 @@
 
 #include "base/unicode.hpp"
 #include "results/report/check.hpp"
+#include "results/report/layout.hpp"
 #include "results/report/result_tables.hpp"
 #include "results/report/test_suite.hpp"
 
@@ -66,12 +67,12 @@ std::vector<std::string> gate_failures(const Comparison& comparison) {
   return lines;
 }
 
-std::string commands_for_worst_runs(const Comparison& comparison) {
+std::string commands_for_worst_runs(const Comparison& comparison, const TextStyle& style) {
   std::string lines;
   for (const Row& row : comparison.rows)
     if (const verdict::Change* const change = row.standing ? most_telling(row.standing->changes) : nullptr;
         change != nullptr && !row.show.empty())
-      lines += fmt::format("to see it: {} --seed {}\n", row.show, change->seeds.front());
+      lines += next_step("Worst run", fmt::format("{} --seed {}", row.show, change->seeds.front()), style);
   return lines;
 }
 

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 #include <set>
 
+#include "base/shown.hpp"
 #include "results/report/comparison.hpp"
 #include "results/report/comparison_cells.hpp"
 #include "results/report/markdown.hpp"
@@ -54,7 +56,7 @@ std::string with_plot(const Comparison& comparison, const LossLegend& loss, cons
   std::vector<Table::Column> all = columns(comparison, loss);
   const bool any_bad = std::ranges::any_of(
       comparison.rows, [](const Row& row) { return good_runs(row.result) < row.result.outcome.runs; });
-  if (any_bad) all.insert(all.end() - 1, {"good runs", Align::right});
+  if (any_bad) all.insert(all.end() - 1, {"passing runs", Align::right});
   if (has_versions(comparison))
     all.insert(all.end() - 1, {fmt::format("0%{:>{}}", "100%", steps - 1), Align::left,
                                figures_in(comparison).empty() ? 3 : 7});
@@ -68,13 +70,14 @@ std::string with_plot(const Comparison& comparison, const LossLegend& loss, cons
     table.add(std::move(line));
   }
   const std::string text = table.text("", style.width);
-  return text + "\n" + loss.text(style) +
-         (any_bad ? "Good runs break none of your expectations; those on rates do not count.\n" : "") +
-         legend(text.find("  interval") != std::string::npos) +
+  const bool has_rules = style.has_details || !comparison.advice.empty();
+  return '\n' + text + '\n' + loss.text(style) +
+         (any_bad ? "A passing run breaks no expectation; those on rates do not count.\n" : "") +
+         (has_rules ? legend(text.find("  interval") != std::string::npos) : "") +
+         (has_rules && !figures_in(comparison).empty() ? legend_of_servers() : "") +
          (!figures_in(comparison).empty()
-              ? legend_of_servers() +
-                    "Their times are the longest of all runs. Packets, bytes and connections are the\nmean "
-                    "of a run under load; other counts are the sum of all runs.\n"
+              ? "Times of servers are the longest of all runs. Packets, bytes and connections are\nthe mean "
+                "of a run under load; other counts are the sum of all runs.\n"
               : "");
 }
 
@@ -92,6 +95,26 @@ std::string to_text(const Comparison& comparison, const TextStyle& style) {
     note += wrapped(lag, 0, style.width) + '\n';
   if (!comparison.advice.empty()) note += comparison.advice + '\n';
   return text + note;
+}
+
+std::string counts_in_words(const Comparison& comparison) {
+  const auto count = [&](Standing::Is is) {
+    return std::ranges::count_if(comparison.rows,
+                                 [is](const Row& row) { return row.standing && row.standing->is == is; });
+  };
+  std::string text = shown_count(comparison.rows.size(), "row");
+  const auto runs_of = [](const Row& row) { return row.result.outcome.runs; };
+  if (!comparison.rows.empty()) {
+    const auto [least, most] = std::ranges::minmax(comparison.rows | std::views::transform(runs_of));
+    text += fmt::format(" of {}{} each", least == most ? "" : fmt::format("{} to ", least),
+                        shown_count(most, "run"));
+  }
+  if (const auto reference = std::ranges::find_if(comparison.rows, &Row::reference);
+      reference != comparison.rows.end())
+    text += fmt::format(". Compared with row {}: {} worse, {} better, {} undecided",
+                        reference - comparison.rows.begin() + 1, count(Standing::Is::worse),
+                        count(Standing::Is::better), count(Standing::Is::alike));
+  return text;
 }
 
 std::string to_markdown(const Comparison& comparison) {

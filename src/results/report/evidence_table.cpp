@@ -56,6 +56,19 @@ std::string remark(const Evidence& fault, std::uint32_t runs) {
   return fault.opened ? times(fault, runs) + units_hit(fault.units) : "never started";
 }
 
+/// "It hit 4591 of 15168 messages (30.27%).", or "It hit 1 time, at 1s."
+std::string hits_in_words(const Evidence& fault, std::uint32_t runs) {
+  if (fault.off) return "It is switched off.";
+  if (!fault.opened) return "It never started.";
+  if (fault.instants > 0)
+    return fmt::format("It hit {}{}.", shown_count(fault.hit, "time"),
+                       runs > 1 ? "" : ", " + times(fault, runs));
+  if (fault.eligible == 0) return "It hit nothing.";
+  const std::string units = units_hit(fault.units);
+  return fmt::format("It hit {} of {} ({}){}.", fault.hit, shown_count(fault.eligible, "message"),
+                     percent_or_dash(hit_rate(fault)), units.empty() ? "" : ": " + units);
+}
+
 }  // namespace
 
 Table faults_of(const measure::Outcome& outcome) {
@@ -81,10 +94,13 @@ std::string description_of(const Evidence& fault, const Result& result) {
   return faults::description_of(*rule, result.scenario, result.outcome.runs == 1);
 }
 
-Table descriptions_of(const Result& result) {
-  Table table({{"fault", Align::left}, {"what it does", Align::left}});
-  for (const Evidence& fault : result.outcome.faults)
-    table.add({printable(fault.name), printable(description_of(fault, result))});
+Table faults_with_hits(const Result& result) {
+  Table table({{"", Align::left}, {"", Align::left}});
+  for (const Evidence& fault : result.outcome.faults) {
+    const std::string description = printable(description_of(fault, result));
+    table.add({printable(fault.name), description.empty() ? fault.kind : description});
+    table.add({"", hits_in_words(fault, result.outcome.runs)});
+  }
   return table;
 }
 

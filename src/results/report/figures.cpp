@@ -41,7 +41,7 @@ std::string latency_cell(const measure::Summary& summary, double share) {
 
 std::string committed_cell(std::uint64_t committed, std::uint64_t versions, std::uint64_t never_entered) {
   const std::string text = fmt::format("{}/{}", committed, versions);
-  return never_entered == 0 ? text : fmt::format("{}, {} never entered", text, never_entered);
+  return never_entered == 0 ? text : fmt::format("{}, {} reached no node", text, never_entered);
 }
 
 }  // namespace hearsay::report

@@ -61,15 +61,18 @@ std::string count(const TestSuite& suite, End end) {
 
 std::string seconds(double value) { return fmt::format("{:.3f}", value); }
 
-/// The first case gets the time of the whole suite: some systems add up the cases, others read the suite.
+/// Some systems add up the cases, and others read the suite. So if the cases share their runs, the first one
+/// gets the time of the whole suite.
 void add_cases(pugi::xml_node node, const TestSuite& suite) {
   Names names;
-  std::optional<double> time = suite.seconds;
+  const bool has_own_times =
+      std::ranges::any_of(suite.cases, [](const TestCase& each) { return each.seconds.has_value(); });
+  std::optional<double> time = has_own_times ? 0 : suite.seconds;
   for (const TestCase& test : suite.cases) {
     pugi::xml_node shown = node.append_child("testcase");
     set(shown, "classname", suite.name);
     set(shown, "name", names.unlike(test.name));
-    if (time) set(shown, "time", seconds(*time));
+    if (time) set(shown, "time", seconds(test.seconds.value_or(*time)));
     if (time) time = 0;
     add_end(shown, test);
   }

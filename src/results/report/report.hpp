@@ -4,6 +4,7 @@
 // of formats.cpp.
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,7 +24,8 @@ struct Result {
   std::string command = {};  ///< the command that repeats it; empty: not known
   std::vector<Duration> spread =
       {};  ///< how long until each eighth of the nodes held a typical version; empty: not shown
-  std::string program = {};  ///< that the nodes run, with its version; empty: not shown
+  std::string program = {};            ///< that the nodes run, with its version; empty: not shown
+  std::optional<Duration> spent = {};  ///< The wall time of its runs, if it was measured.
 };
 
 /// A scenario that was to be run and has no result.
@@ -83,10 +85,18 @@ struct TextStyle {
   bool colour = false;     ///< The text may have ANSI colours.
   std::size_t width = 80;  ///< characters per line
   bool is_terminal = false;
+  bool has_details = false;  ///< It also has rare metrics, skipped checks and the rules of the statistics.
 };
 
-/// One result for people: figures, faults with their evidence, lost versions and why, expectations, verdict.
+/// One result for people: its faults, expectations and metrics, and its lost versions. It has no heading and
+/// no verdict.
 std::string to_text(const Result& result, const TextStyle& style);
+
+/// Returns "1 of 2 expectations failed in 266 runs".
+std::string counts_in_words(const Result& result);
+
+/// Returns "1 of 3 scenarios failed".
+std::string counts_in_words(const Results& results);
 
 /// The end of the log of a node that crashed, after an empty line. Empty if the finding has none.
 std::string end_of_log(const measure::Finding& crash);

@@ -22,8 +22,8 @@ bool wiped_out(const Outcome& outcome, const VersionRecord& version) {
 }
 
 std::string reach(const Outcome& outcome, const VersionRecord& version) {
-  if (version.never_entered()) return "never entered the cluster";
-  if (wiped_out(outcome, version)) return "every node that held it was wiped";
+  if (version.never_entered()) return "reached no node";
+  if (wiped_out(outcome, version)) return "every node that had it lost its data";
   if (version.required > 0 && version.holding == version.required) return "reached every node, but too late";
   return fmt::format("reached {} of {} nodes", version.holding, version.required);
 }
@@ -69,6 +69,8 @@ std::string lost_version(const Outcome& outcome, const VersionRecord& version) {
                      obstacles(outcome, version));
 }
 
+}  // namespace
+
 /// A warning does not fail, whatever it finds.
 std::string mark_of(const verdict::Judged& judged, const TextStyle& style) {
   if (judged.is_waived) return "–";
@@ -77,8 +79,6 @@ std::string mark_of(const verdict::Judged& judged, const TextStyle& style) {
                : coloured(judged.verdict, word_for(judged.verdict, "✓", "✗", "?"), style);
 }
 
-}  // namespace
-
 std::string in_full(const verdict::Judged& judged) {
   std::string text = printable(judged.that);
   if (!judged.during.empty()) text += " during " + quote(judged.during);
@@ -86,10 +86,25 @@ std::string in_full(const verdict::Judged& judged) {
   return text;
 }
 
-Table expectations_of(const verdict::Judgement& judgement, const TextStyle& style) {
-  Table table({{"", Align::left}, {"", Align::left}, {"", Align::left}});
-  for (const verdict::Judged& judged : judgement.expectations)
-    table.add({mark_of(judged, style), in_full(judged), judged.why});
+const scenario::Figure* figure_of(const Result& result, std::size_t expectation) {
+  const std::vector<scenario::Expectation>& all = result.scenario.expectations;
+  return expectation < all.size() && result.outcome.programs ? all[expectation].condition.figure : nullptr;
+}
+
+/// The name of a figure that counts findings says what holds if there are none.
+std::string_view plain_name_of(const Result& result, std::size_t expectation) {
+  const scenario::Figure* const figure = figure_of(result, expectation);
+  if (figure == nullptr) return "";
+  const scenario::Condition& condition = result.scenario.expectations[expectation].condition;
+  return figure->counts_findings() && (!condition.holds(0) || condition.holds(1)) ? "" : figure->plain;
+}
+
+Table expectations_of(const Result& result) {
+  Table table({{"", Align::left}, {"check", Align::left}, {"expectation", Align::left}, {"", Align::left}});
+  for (std::size_t i = 0; i < result.judgement.expectations.size(); ++i) {
+    const verdict::Judged& judged = result.judgement.expectations[i];
+    table.add({mark_of(judged, {}), std::string(plain_name_of(result, i)), in_full(judged), judged.why});
+  }
   return table;
 }
 

@@ -22,11 +22,22 @@ Table faults_of(const measure::Outcome& outcome);
 /// Says how a fault was understood. Empty if the scenario lacks it: a client has added it to a live cluster.
 std::string description_of(const measure::Evidence& fault, const Result& result);
 
-/// One line per fault: how it was understood.
-Table descriptions_of(const Result& result);
+/// For each fault: how it was understood, and what it hit.
+Table faults_with_hits(const Result& result);
 
-/// One line per expectation: a mark, the expectation, why.
-Table expectations_of(const verdict::Judgement& judgement, const TextStyle& style);
+/// One line per metric. Without details, it leaves out the rare ones that decide nothing.
+Table metrics_of(const Result& result, bool has_details);
+
+/// One line per expectation: a mark, its plain name, the expectation, why.
+Table expectations_of(const Result& result);
+
+/// Returns the figure of a check that the expectation with this index is about, or null.
+const scenario::Figure* figure_of(const Result& result, std::size_t expectation);
+
+/// Returns what such an expectation means, in plain words. It is empty if the expectation says that itself.
+std::string_view plain_name_of(const Result& result, std::size_t expectation);
+
+std::string mark_of(const verdict::Judged& judged, const TextStyle& style);
 
 /// An expectation with its phase, and with a mark if it is only a warning.
 std::string in_full(const verdict::Judged& judged);

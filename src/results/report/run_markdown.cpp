@@ -31,10 +31,17 @@ std::vector<std::string> bugs(const verdict::Judgement& judgement) {
   return all;
 }
 
+Table descriptions_of(const Result& result) {
+  Table table({{"fault", Align::left}, {"what it does", Align::left}});
+  for (const measure::Evidence& fault : result.outcome.faults)
+    table.add({printable(fault.name), printable(description_of(fault, result))});
+  return table;
+}
+
 std::string section(const Result& result) {
   const verdict::Judgement& judgement = result.judgement;
   std::string text = heading(result.scenario, verdict::to_string(judgement.verdict));
-  if (!judgement.expectations.empty()) text += '\n' + expectations_of(judgement, {}).markdown();
+  if (!judgement.expectations.empty()) text += '\n' + expectations_of(result).markdown();
   if (!result.scenario.faults.empty()) text += '\n' + descriptions_of(result).markdown();
   if (!result.outcome.faults.empty()) text += '\n' + faults_of(result.outcome).markdown();
   if (const std::string note = verdict::unchecked(result.scenario).text(); !note.empty())

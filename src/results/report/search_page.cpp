@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/shown.hpp"
@@ -22,7 +23,8 @@ class PageOfHistory {
       : nights_(nights), history_(history), path_(path) {}
 
   std::string title() const {
-    const auto failures = static_cast<std::uint64_t>(std::ranges::count_if(last_.bugs, &record::Bug::is_new));
+    const auto failures =
+        static_cast<std::uint64_t>(std::ranges::count_if(last_.bugs, &record::Bug::is_distinct));
     return markup(fmt::format("{}: {} in {}{}", last_.identity.program,
                               failures == 0 ? "no failure" : shown_count(failures, "failure"),
                               shown_count(last_.runs, "run"), has_nights_ ? " last night" : ""));
@@ -35,9 +37,11 @@ class PageOfHistory {
                                   shown_count(history_.nights.size(), "night"))
                     : "",
         last_.unfinished.empty() ? "" : ". The search is not finished");
-    if (!trends_.empty()) html += "<h2>Signatures</h2>\n" + signatures();
-    html += fmt::format("<h2>Would another hour help?</h2>\n<p{}>{}</p>\n{}\n", id("outlook"), outlook(),
-                        trends_.empty() ? "" : discoveries());
+    if (!trends_.empty()) html += "<h2>Failures and warnings</h2>\n" + signatures();
+    html += properties();
+    html += fmt::format("<h2>{}</h2>\n<p{}>{}</p>\n{}\n",
+                        last_.has_stopped ? "What next?" : "Would another hour help?", id("outlook"),
+                        outlook(), trends_.empty() || last_.has_stopped ? "" : discoveries());
     return html + tested() + (has_nights_ ? last_nights() : "");
   }
 
@@ -52,8 +56,8 @@ class PageOfHistory {
   std::string outlook() const {
     constexpr std::uint64_t kManyRuns = 1'000;
     if (last_.has_stopped)
-      return "<b>Not known.</b> The search stopped at its first failure. With <code>--keep-going</code> it "
-             "looks for others.";
+      return "<b>Fix the failure, or accept it under [[known]].</b> The search stopped there. With "
+             "<code>--keep-going</code> it looks for other failures.";
     const std::uint64_t newest =
         trends_.empty() ? 0 : std::ranges::max(trends_, {}, &record::Trend::first_run).first_run;
     const std::uint64_t since = history_.runs_without_news;
@@ -66,7 +70,7 @@ class PageOfHistory {
             ? "<b>Probably.</b> New signatures were still coming."
         : since < std::max(newest, of_hour == 0 ? kManyRuns : of_hour)
             ? "<b>Perhaps.</b> Only few different runs have passed so far."
-            : "<b>Probably not.</b> New signatures have stopped coming. What is not tested promises more.";
+            : "<b>Probably not.</b> New signatures have stopped coming. Look at what is not tested.";
     if (!trends_.empty())
       text += fmt::format(" The last new one came in run {} of {}.", newest, history_.runs);
     if (since >= 6)
@@ -102,7 +106,11 @@ class PageOfHistory {
     std::string html = fmt::format(
         "<table{}><tr><th>result{}<th>signature<th class=\"number\">runs<th class=\"number\">first in run\n",
         id("signatures"), has_nights_ ? "<th>last night" : "");
-    for (const record::Trend& trend : trends_) {
+    std::vector<record::Trend> trends = trends_;
+    std::ranges::stable_sort(trends, {}, [](const record::Trend& each) {
+      return std::pair(each.is == record::Trend::Is::not_seen, each.standing);
+    });
+    for (const record::Trend& trend : trends) {
       const record::Example& about = trend.example;
       std::string more = about.text.empty() ? "" : fmt::format("<small>{}</small>", markup(about.text));
       if (has_nights_) more += fmt::format("<small>{}.</small>", markup(capitalized(trend.text)));
@@ -121,6 +129,32 @@ class PageOfHistory {
     return html + "</table>\n";
   }
 
+  /// A failure that an old release has recorded names no check, so no property is then said to hold.
+  std::pair<const char*, const char*> class_and_result_of(const std::string& check) const {
+    const auto has = [&](bool is_new, const std::string& of) {
+      return std::ranges::any_of(last_.bugs, [&](const record::Bug& bug) {
+        return bug.is_new() == is_new && bug.example.check == of;
+      });
+    };
+    if (has(true, check)) return {"fails", "✗ failed"};
+    if (has(false, check)) return {"warns", "! warned"};
+    return {"", has(true, "") ? "checked" : "✓ held"};
+  }
+
+  std::string properties() const {
+    std::string rows;
+    for (const auto& [check, runs] : record::counts_of(last_.counts, record::Item::Of::check)) {
+      const auto [style, result] = class_and_result_of(check);
+      rows += fmt::format("<tr><td class=\"word {}\">{}<td>{}<td class=\"number\">{}\n", style, result,
+                          markup(property_of(check)), runs);
+    }
+    if (rows.empty()) return "";
+    return fmt::format(
+        "<h2>Properties{}</h2>\n<table{}><tr><th>result<th>property<th class=\"number\">runs that checked "
+        "it\n{}</table>\n",
+        has_nights_ ? " last night" : "", id("properties"), rows);
+  }
+
   std::string counts(std::string_view title, record::Item::Of of) const {
     std::string html;
     for (const auto& [name, runs] : record::counts_of(history_.counts, of))
@@ -132,9 +166,11 @@ class PageOfHistory {
 
   std::string tested() const {
     using Of = record::Item::Of;
-    std::string html = fmt::format("<h2>Tested</h2>\n<div class=\"tested\">\n{}{}{}</div>\n",
-                                   counts("faults that hit", Of::fault), counts("actions", Of::action),
-                                   counts("checks that judged", Of::check));
+    std::string html = fmt::format("<h2>Tested</h2>\n<div class=\"tested\">\n{}{}</div>\n",
+                                   counts("injected faults", Of::fault), counts("actions", Of::action));
+    if (last_.has_stopped)
+      return html + fmt::format("<p class=\"quiet\">The failure ended the search, so it skipped {}.</p>\n",
+                                shown_count(last_.tests.skipped, "test"));
     std::string open;
     for (const record::Line& line : last_.lines)
       if (line.end == record::Line::End::not_run)

@@ -1,8 +1,10 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
 
+#include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "results/report/figures.hpp"
 #include "results/report/report.hpp"
@@ -39,7 +41,7 @@ Table summary_of(const std::vector<Result>& results, const std::vector<Missing>&
                {"rate", Align::right},
                {"p50", Align::right, 4},
                {"p99", Align::right, 3},
-               {"sent", Align::right, 6}});
+               {"messages", Align::right, 6}});
   std::map<std::string, std::set<std::string>> files;
   for (const Result& result : results) files[result.scenario.name].insert(result.scenario.file);
   for (const Missing& each : missing) files[each.scenario.name].insert(each.scenario.file);
@@ -56,6 +58,21 @@ Table summary_of(const std::vector<Result>& results, const std::vector<Missing>&
 std::string summary_table(const std::vector<Result>& results, const TextStyle& style,
                           const std::vector<Missing>& missing) {
   return summary_of(results, missing, style).text("", style.width);
+}
+
+std::string counts_in_words(const Results& results) {
+  const auto count = [&](verdict::Verdict wanted) {
+    return std::ranges::count_if(results.results,
+                                 [wanted](const Result& each) { return each.judgement.verdict == wanted; });
+  };
+  const auto failed = count(verdict::Verdict::fail);
+  std::string text = fmt::format("{} of {} {}", failed > 0 ? failed : count(verdict::Verdict::pass),
+                                 shown_count(results.results.size() + results.missing.size(), "scenario"),
+                                 failed > 0 ? "failed" : "passed");
+  if (const auto undecided = count(verdict::Verdict::inconclusive); undecided > 0)
+    text += fmt::format("; {} inconclusive", undecided);
+  if (!results.missing.empty()) text += fmt::format("; {} without a result", results.missing.size());
+  return text;
 }
 
 }  // namespace hearsay::report

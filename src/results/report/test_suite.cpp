@@ -88,13 +88,14 @@ TestCase evidence_case(const verdict::Judgement& judgement, const Location& wher
 TestSuite test_suite(const Result& result) {
   TestSuite suite = {.name = result.scenario.name, .file = result.scenario.file};
   const bool in_real_time = result.outcome.lag.has_value();
-  if (in_real_time) suite.seconds = static_cast<double>(result.outcome.duration) / kSecond;
+  if (in_real_time || result.spent)
+    suite.seconds = static_cast<double>(result.spent.value_or(result.outcome.duration)) / kSecond;
   suite.properties = properties(result);
   suite.cases.push_back(evidence_case(result.judgement, {.file = suite.file}, result.command));
   const std::vector<verdict::Judged>& judged = result.judgement.expectations;
   for (std::size_t i = 0; i < judged.size(); ++i)
     suite.cases.push_back(test_case(judged[i], place(result.scenario, i), result.command));
-  suite.out = to_text(result, {});
+  suite.out = to_text(result, {.has_details = true});
   return suite;
 }
 

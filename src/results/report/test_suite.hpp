@@ -30,12 +30,13 @@ struct TestCase {
   std::string message = {};  ///< why, in one line
   std::string details = {};  ///< whole lines; also set if it passes
   Location where = {};       ///< its place in the scenario, if known
+  std::optional<double> seconds = {};  ///< Its own wall time. Cases that share their runs have none.
 };
 
 struct TestSuite {
   std::string name;
   std::string file;                    ///< the scenario's
-  std::optional<double> seconds = {};  ///< only if the run was in real time
+  std::optional<double> seconds = {};  ///< The wall time, if it is known.
   std::vector<std::pair<std::string, std::string>> properties = {};
   std::vector<TestCase> cases = {};
   std::string out = {};  ///< the result as text for people

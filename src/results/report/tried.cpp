@@ -177,9 +177,14 @@ TestSuite test_suite(const Tried& tried) {
   for (const record::Bug& bug : summary.bugs)
     if (bug.is_new()) details[bug.example.signature] = about_failure(bug.example);
   std::map<std::string, int> names;
+  std::map<std::string, Duration> spent = tried.spent;  // The first line of a test gets its time.
   for (const record::Line& line : summary.lines) {
     TestCase each = {
         .name = line.test.empty() ? "warning" : line.test, .message = line.text, .details = line.text + '\n'};
+    if (!spent.empty()) {
+      each.seconds = static_cast<double>(std::exchange(spent[line.test], 0)) / kSecond;
+      suite.seconds = suite.seconds.value_or(0) + *each.seconds;
+    }
     if (line.end == LineEnd::warning) each.end = TestCase::End::warned;
     if (line.end == LineEnd::untested || line.end == LineEnd::not_run) {
       const bool decides = summary.verdict == verdict::Verdict::inconclusive;

@@ -2,6 +2,8 @@
 
 // Shows the result of `hearsay try` or `hearsay test` in the terminal, and for CI systems and scripts.
 
+#include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,7 +21,8 @@ struct Tried {
   std::optional<record::Record> record = {};              ///< Only `try` has one.
   std::vector<record::Trend> trends = {};                 ///< They come from a file of nights.
   std::optional<measure::MaelstromFigures> figures = {};  ///< They are those of the last seed of `test`.
-  measure::Effort effort = {};  ///< It counts the runs that this command of `try` has made.
+  measure::Effort effort = {};                 ///< It counts the runs that this command of `try` has made.
+  std::map<std::string, Duration> spent = {};  ///< The wall time of each test that this command has run.
 
   const char* command() const { return record ? "try" : "test"; }
 };
@@ -27,11 +30,29 @@ struct Tried {
 /// Returns lines for the terminal. A pass has one line, and all tests that did not run share one.
 std::string text_of_lines(const std::vector<record::Line>& lines, const TextStyle& style);
 
-/// The last lines of a search: what it tested, each signature with where to look, the counts, and the
-/// verdict. `repeat` is a command that makes the same runs; it may be empty. So may `keep`, the command
-/// that makes a regression test.
-std::string summary_of(const record::Summary& summary, const TextStyle& style, const std::string& repeat = "",
-                       const std::string& keep = "");
+/// Returns the timeline and the thresholds of a failure that was examined. It is empty if it has none.
+std::string text_of_failure(const record::Example& failure, const TextStyle& style);
+
+/// What only the command that has made a search knows.
+struct SearchEnding {
+  std::string repeat = {};  ///< This command makes the same runs. It may be empty.
+
+  /// Returns the command that makes a regression test of a failure, or an empty text.
+  std::function<std::string(const record::Example&)> keep = {};
+
+  std::optional<Duration> spent = {};  ///< The wall time.
+};
+
+/// The last lines of a search: what it tested, each signature with the next commands, the counts, and the
+/// verdict.
+std::string summary_of(const record::Summary& summary, const TextStyle& style,
+                       const SearchEnding& ending = {});
+
+/// Returns the usual words for a test whose name an outsider would not know, or an empty text.
+std::string_view plain_name_of_test(std::string_view test);
+
+/// Returns the property that the check with this subject guards, such as "membership converges".
+std::string property_of(const std::string& subject);
 
 /// Returns "fails", "known" or "warns".
 std::string_view word_of(record::Item::Of standing);

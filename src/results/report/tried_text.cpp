@@ -3,10 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <utility>
 
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "programs/checks/kinds.hpp"
+#include "results/report/layout.hpp"
 #include "results/report/table.hpp"
 #include "results/report/tried.hpp"
 
@@ -16,19 +20,26 @@ namespace {
 using verdict::Verdict;
 using LineEnd = record::Line::End;
 
+std::string text_of_pairs(const record::Summary& summary) {
+  return summary.pairs == 0
+             ? ""
+             : fmt::format("Pairs of faults: {} of {} tested.\n", summary.tested_pairs, summary.pairs);
+}
+
 std::string text_of_coverage(const record::Summary& summary, std::size_t width) {
-  const auto all_of = [](const std::vector<std::string>& names, std::string_view between) {
-    return names.empty() ? "none" : fmt::format("{}", fmt::join(names, between));
+  const auto line_of = [&](std::string_view label, const std::vector<std::string>& names,
+                           std::string_view between) {
+    const std::string all = names.empty() ? "none" : fmt::format("{}", fmt::join(names, between));
+    return wrapped(fmt::format("{}: {}.", label, all), 2, width) + '\n';
   };
   std::vector<std::string> faults;
   for (const auto& [kind, runs] : record::counts_of(summary.counts, record::Item::Of::fault))
     faults.push_back(kind);
+  std::vector<std::string> properties;
+  for (const auto& [subject, runs] : record::counts_of(summary.counts, record::Item::Of::check))
+    properties.push_back(property_of(subject));
   std::string text =
-      wrapped(fmt::format("Faults: {}. Checks: {}.", all_of(faults, ", "), all_of(summary.checks, "; ")), 0,
-              width) +
-      '\n';
-  if (summary.pairs > 0)
-    text += fmt::format("Pairs of faults: {} of {} tested.\n", summary.tested_pairs, summary.pairs);
+      line_of("Faults", faults, ", ") + line_of("Checks", properties, "; ") + text_of_pairs(summary);
   if (!summary.gaps.empty()) text += "Not tested:\n";
   std::vector<std::pair<std::string, std::vector<std::string>>> by_need;
   for (const record::Gap& gap : summary.gaps) {
@@ -43,50 +54,86 @@ std::string text_of_coverage(const record::Summary& summary, std::size_t width) 
 }
 
 /// A signature is never cut or wrapped, since users copy it.
-std::string table_of_signatures(std::vector<record::Bug> bugs, const TextStyle& style) {
-  using Urgency = record::Example::Urgency;
-  std::ranges::stable_sort(
-      bugs, {}, [](const record::Bug& bug) { return std::pair(bug.warns(), bug.example.urgency); });
-  const std::string indent(15, ' ');
-  std::string text = "         runs  signature\n";
-  const auto add_row = [&](std::string_view word, const record::Bug& bug) {
-    text += fmt::format("  {}  {:>4}  {}\n",
-                        coloured(bug.is_new() ? Verdict::fail : Verdict::inconclusive, word, style), bug.runs,
-                        printable(bug.example.signature));
+std::string steps_for_failure(const record::Bug& bug, const record::Summary& summary, const TextStyle& style,
+                              const SearchEnding& ending) {
+  const auto signature_of = [](std::string_view label, const record::Example& example) {
+    return next_step(label, example.signature, {});
   };
-  const auto add_place = [&](const record::Example& example, const std::string& lead) {
-    const std::string where = example.folder.empty() ? example.repeat : "look in " + example.folder;
-    if (!where.empty()) text += line_of_command(indent + lead, printable(where), style);
-  };
-  bool has_expected = false;
+  const record::Example& failure = bug.example;
+  std::string text = '\n' + signature_of("Signature", failure);
+  std::vector<record::Example> more = bug.more_evidence;
+  for (const record::Bug& other : summary.bugs)
+    if (other.example.same_as == failure.signature) {
+      text += signature_of("Also", other.example);
+      more.insert(more.end(), other.more_evidence.begin(), other.more_evidence.end());
+    }
+  std::vector<std::string> remarks;
+  if (failure.story.empty()) remarks.push_back(capitalized(failure.text) + '.');
+  if (bug.runs > 1) remarks.push_back(fmt::format("It occurred in {} runs.", bug.runs));
+  if (failure.names_a_symptom)
+    remarks.emplace_back("It names only a symptom, which other bugs may have, too.");
+  if (failure.may_shrink) remarks.emplace_back("The command `shrink` may find a smaller run.");
+  if (!remarks.empty()) text += remark_on_step(fmt::format("{}", fmt::join(remarks, " ")), style);
+  if (!failure.story.empty()) text += report_in(failure.folder);
+  text += next_step("Reproduce", failure.repeat, style);
+  if (ending.keep) text += next_step("Save test", ending.keep(failure), style);
+  for (const record::Example& each : more)
+    text += next_step("Other steps", each.repeat, style) +
+            remark_on_step(fmt::format("The test \"{}\" shows {} with other faults.", each.test,
+                                       each.signature == failure.signature ? "it" : each.signature),
+                           style);
+  return text;
+}
+
+/// Lists the signatures that are wanted, each with the command that shows it.
+std::string list_of_signatures(std::string_view heading, std::vector<record::Bug> bugs,
+                               const TextStyle& style,
+                               const std::function<bool(const record::Bug&)>& is_wanted) {
+  std::erase_if(bugs, std::not_fn(is_wanted));
+  std::ranges::stable_sort(bugs, {}, [](const record::Bug& bug) { return bug.example.urgency; });
+  std::string text = bugs.empty() ? "" : fmt::format("\n{}:\n", heading);
   for (const record::Bug& bug : bugs) {
-    if (!bug.example.same_as.empty()) continue;
-    if (bug.example.urgency == Urgency::expected && !std::exchange(has_expected, true))
-      text += "  Expected under their faults, or allowed by the description:\n";
-    add_row(word_of(bug.standing), bug);
-    std::vector<record::Example> more = bug.more_evidence;
-    for (const record::Bug& other : bugs)
-      if (bug.is_new() && other.example.same_as == bug.example.signature) {
-        add_row(" also", other);
-        more.insert(more.end(), other.more_evidence.begin(), other.more_evidence.end());
-      }
-    add_place(bug.example, "");
-    if (bug.example.may_shrink) text += indent + "`hearsay shrink` may find a smaller run\n";
-    for (const record::Example& each : more)
-      add_place(each, fmt::format(
-                          "other steps{}, in \"{}\": ",
-                          each.signature == bug.example.signature ? "" : " for " + printable(each.signature),
-                          each.test));
+    text += fmt::format("  {}  ({})\n", printable(bug.example.signature), shown_count(bug.runs, "run"));
+    if (!bug.example.repeat.empty()) text += line_of_command("    ", printable(bug.example.repeat), style);
   }
   return text;
 }
 
-/// "Tests: 19 passed, 3 warned, 1 failed, 2 not tested."
-std::string counts_of_lines(const record::Summary& summary) {
-  const auto count = [&](LineEnd end) { return std::ranges::count(summary.lines, end, &record::Line::end); };
-  return fmt::format("Tests: {} passed, {} warned, {} failed, {} not tested.\n", count(LineEnd::passed),
-                     count(LineEnd::warning), count(LineEnd::failed),
-                     count(LineEnd::untested) + count(LineEnd::not_run));
+std::string steps_for_bugs(const record::Summary& summary, const TextStyle& style,
+                           const SearchEnding& ending) {
+  const auto is_expected = [](const record::Bug& bug) {
+    return bug.warns() && bug.example.urgency == record::Example::Urgency::expected;
+  };
+  std::string text =
+      list_of_signatures("Warnings", summary.bugs, style,
+                         [&](const record::Bug& bug) { return bug.warns() && !is_expected(bug); }) +
+      list_of_signatures("Warnings that are expected under their faults, or that the description allows",
+                         summary.bugs, style, is_expected) +
+      list_of_signatures("Known failures", summary.bugs, style,
+                         [](const record::Bug& bug) { return !bug.warns() && !bug.is_new(); });
+  for (const record::Bug& bug : summary.bugs)
+    if (bug.is_distinct()) text += steps_for_failure(bug, summary, style, ending);
+  if (const record::Bug* const first = summary.first_new())
+    text +=
+        next_step("Accept",
+                  first->example.folder.empty() ? "list the signature under [[known]]"
+                                                : "list the signature under [[known]]; report.md shows how",
+                  {});
+  return text;
+}
+
+/// "Tests: 1 failed, 1 passed, 27 skipped."
+std::string counts_of_tests(const record::Summary& summary) {
+  const record::TestCounts& tests = summary.tests;
+  std::vector<std::string> parts;
+  for (const auto& [count, word] : {std::pair(tests.failed, "failed"), std::pair(tests.warned, "warned"),
+                                    std::pair(tests.passed, "passed"), std::pair(tests.skipped, "skipped")})
+    if (count > 0) parts.push_back(fmt::format("{} {}", count, word));
+  const bool has_rest =
+      summary.has_stopped && std::ranges::count(summary.lines, LineEnd::not_run, &record::Line::end) > 0;
+  return parts.empty() ? ""
+                       : fmt::format("Tests: {}.{}\n", fmt::join(parts, ", "),
+                                     has_rest ? " --keep-going runs the rest." : "");
 }
 
 std::string sentence_of_verdict(const record::Summary& summary) {
@@ -99,21 +146,24 @@ std::string sentence_of_verdict(const record::Summary& summary) {
                                        : shown_count(count, noun) + (count == 1 ? " was" : " were");
   std::vector<std::string> open = summary.has_stopped ? std::vector<std::string>() : summary.undecided;
   if (!summary.unfinished.empty()) open.push_back(summary.unfinished);
-  return fmt::format("{} found in {}{}{}.", found, shown_count(summary.runs, "run"),
-                     open.empty() ? "" : ", but not all was tested: ", fmt::join(open, ", "));
+  return fmt::format("{} found in {}{}{}", found, shown_count(summary.runs, "run"),
+                     open.empty() ? "" : ", but not everything was tested: ", fmt::join(open, ", "));
 }
 
 std::string text_of_line(const record::Line& line, const TextStyle& style) {
   constexpr std::size_t kIndent = 22;
   const std::string name = fmt::format("{:<17}", line.test);
-  if (line.end == LineEnd::passed)
-    return fmt::format("  {}  {}\n", coloured(Verdict::pass, "✓", style),
-                       trimmed(name + wrapped(line.brief, kIndent, style.width)));
-  const std::string head = line.end == LineEnd::untested ? "–  " + name
+  const std::string_view plain = plain_name_of_test(line.test);
+  const bool is_brief = !style.has_details && (line.end == LineEnd::passed || !line.brief.empty());
+  const std::string& told = is_brief ? line.brief : line.text;
+  const std::string text =
+      wrapped(plain.empty() ? told : fmt::format("({}) {}", plain, told), kIndent, style.width);
+  const std::string head = line.end == LineEnd::passed ? coloured(Verdict::pass, "✓", style) + "  " + name
+                           : line.end == LineEnd::untested ? "–  " + name
                            : line.end == LineEnd::failed
                                ? coloured(Verdict::fail, "✗  " + name, style)
                                : coloured(Verdict::inconclusive, "!  " + name, style);
-  return fmt::format("  {}{}\n", head, wrapped(line.text, kIndent, style.width));
+  return fmt::format("  {}\n", trimmed(head + text));
 }
 
 }  // namespace
@@ -134,21 +184,50 @@ std::string text_of_lines(const std::vector<record::Line>& lines, const TextStyl
       text += text_of_line(line, style);
   if (not_run.empty()) return text;
   return text +
-         text_of_line({LineEnd::untested, "not tested", fmt::format("{}", fmt::join(not_run, ", "))}, style);
+         text_of_line({LineEnd::untested, "not run", fmt::format("{}", fmt::join(not_run, ", "))}, style);
 }
 
-std::string summary_of(const record::Summary& summary, const TextStyle& style, const std::string& repeat,
-                       const std::string& keep) {
+std::string text_of_failure(const record::Example& failure, const TextStyle& style) {
+  std::string text =
+      failure.story.empty() ? "" : fmt::format("\nThe smallest run that fails like \"{}\":\n", failure.test);
+  for (const std::string& line : failure.story) text += "  " + line + '\n';
+  if (!failure.thresholds.empty()) text += '\n';
+  for (const std::string& line : failure.thresholds) text += "  " + wrapped(line, 4, style.width) + '\n';
+  return text;
+}
+
+std::string summary_of(const record::Summary& summary, const TextStyle& style, const SearchEnding& ending) {
   std::string text = summary.has_stopped ? "" : '\n' + text_of_coverage(summary, style.width);
-  if (!summary.bugs.empty()) text += '\n' + table_of_signatures(summary.bugs, style);
-  if (!keep.empty()) text += '\n' + line_of_command("to keep it as a regression test: ", keep, style);
-  if (!repeat.empty()) text += '\n' + line_of_command("to reproduce this search: ", repeat, style);
-  std::string caveats;
+  text += steps_for_bugs(summary, style, ending);
+  if (!ending.repeat.empty()) text += '\n' + next_step("Same search", ending.repeat, style);
+  text += '\n' + (summary.has_stopped ? text_of_pairs(summary) : "") + counts_of_tests(summary) +
+          line_of_counts(sentence_of_verdict(summary), ending.spent, style);
   for (const std::string& caveat : summary.caveats)
-    caveats += wrapped(printable(caveat) + '.', 0, style.width) + '\n';
-  return fmt::format("{}\n{}{}\n{}Verdict: {}\n", text, counts_of_lines(summary),
-                     wrapped(sentence_of_verdict(summary), 0, style.width), caveats,
+    text += wrapped(printable(caveat) + '.', 0, style.width) + '\n';
+  return fmt::format("{}Verdict: {}\n", text,
                      coloured(summary.verdict, verdict::to_string(summary.verdict), style));
+}
+
+std::string_view plain_name_of_test(std::string_view test) {
+  using Names = std::pair<std::string_view, std::string_view>;
+  constexpr auto kPlain = std::to_array<Names>({{"calm", "no faults"},
+                                                {"copies", "duplicates"},
+                                                {"frozen node", "pause"},
+                                                {"turnover", "churn"},
+                                                {"half attached", "partial partition"},
+                                                {"late news", "delayed updates"},
+                                                {"empty folder", "data directory lost"},
+                                                {"empty founder", "bootstrap node's data lost"}});
+  const auto* const found = std::ranges::find(kPlain, test, &Names::first);
+  return found == kPlain.end() ? "" : found->second;
+}
+
+std::string property_of(const std::string& subject) {
+  for (const checks::Kind& kind : checks::kinds())
+    if (kind.subject == subject)
+      for (const checks::Figure& figure : kind.figures)
+        if (figure.counts_findings()) return std::string(figure.plain);
+  return subject;
 }
 
 std::string to_text(const std::vector<record::History>& histories, std::size_t width) {

@@ -19,7 +19,6 @@ using Row = Figures::Row;
 using Unit = checks::Figure::Unit;
 
 constexpr double kMostExcused = 30;
-constexpr double kMessagesThatMatter = 1.01;
 constexpr double kUnsure = 100;  // `unsure` may be this many times as likely as a false alarm
 
 // An outsized amount gets a second test, whose chance of a false alarm is this share of that of the first.

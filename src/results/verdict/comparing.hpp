@@ -11,6 +11,7 @@ namespace hearsay::verdict {
 
 inline constexpr double kShareThatMatters = 0.001;
 inline constexpr double kLatencyThatMatters = 1.1;
+inline constexpr double kMessagesThatMatter = 1.01;
 inline constexpr std::pair<const char*, double> kPace[] = {{"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}};
 
 /// Returns each comparison. See `changes` for `error`.

@@ -65,7 +65,7 @@ Judged judge_one(const Scenario& scenario, std::size_t index, const Outcome& out
 
 std::string interruption(const Summary& summary) {
   if (summary.open == 0) return "interrupted before its end";
-  return fmt::format("interrupted: {} of {} versions published could not be judged", summary.open,
+  return fmt::format("interrupted: {} of {} published versions could not be checked", summary.open,
                      summary.published);
 }
 
@@ -102,18 +102,18 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
     judgement.reasons.push_back(interruption(measure::summarize(outcome)));
   else if (outcome.versions.empty() &&
            (scenario.publish.versions > 0 || !outcome.programs || outcome.programs->cut_short))
-    judgement.reasons.push_back("nothing was judged: " + why_no_version(outcome));
+    judgement.reasons.push_back("nothing was checked: " + why_no_version(outcome));
   else if (outcome.programs && outcome.programs->cut_short)
-    judgement.reasons.push_back("not all was judged: " + why_no_version(outcome));
+    judgement.reasons.push_back("not everything was checked: " + why_no_version(outcome));
   if (outcome.programs && !outcome.programs->filter_error.empty())
-    judgement.reasons.push_back("not all was judged: " + outcome.programs->filter_error);
+    judgement.reasons.push_back("not everything was checked: " + outcome.programs->filter_error);
   if (std::string why = why_nothing_is_checked(scenario); !why.empty())
     judgement.reasons.push_back(std::move(why));
   const bool has_whole_run =
       scenario::is_regression_test(scenario) && accept_known_failures(scenario, outcome, judgement);
   if (outcome.programs && outcome.programs->unjudged_steps > 0 && !has_whole_run)
     judgement.reasons.push_back(
-        fmt::format("not all was judged: the cluster could not go on, and {} came after that",
+        fmt::format("not everything was checked: the cluster could not go on, and {} came after that",
                     shown_count(outcome.programs->unjudged_steps, "step")));
   for (std::string& reason : faults_without_hit(scenario, outcome))
     judgement.reasons.push_back(std::move(reason));

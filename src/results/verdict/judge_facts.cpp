@@ -82,7 +82,7 @@ std::string why_unobserved(const Condition& condition, const Outcome& outcome) {
   if (condition.metric == Metric::messages) return "no node learned anything";
   if (condition.metric == Metric::converged || condition.metric == Metric::staleness)
     return "no node wrote anything";
-  if (condition.metric != Metric::recovery) return "no version has settled";
+  if (condition.metric != Metric::recovery) return "no version was committed or lost yet";
   if (outcome.runs == 1) return "the run ended before the faults had healed";
   return fmt::format("{} of {} runs ended before the faults had healed", outcome.recovery->unhealed,
                      outcome.runs);
@@ -149,7 +149,7 @@ std::vector<Fact> by_run(const Scenario& scenario, std::size_t expectation, cons
 
 std::string seen(const Condition& condition, const Worst& worst) {
   const auto [least, greatest, value] = worst.fact;
-  if (condition.metric == Metric::signature) return value == 0 ? "it is absent" : "the bug is there";
+  if (condition.metric == Metric::signature) return value == 0 ? "the bug does not occur" : "the bug occurs";
   const bool is_range = worst.verdict == Verdict::inconclusive && least < greatest;
   if (!is_range) return "it is " + in_words(condition, value);
   return fmt::format("it is between {} and {}", in_words(condition, least), in_words(condition, greatest));
@@ -210,8 +210,8 @@ std::string who_lacks(const std::vector<NodeId>& nodes) {
 /// Says in which keys nodes differ at the end of a run. Names only the first few keys.
 std::string apart(const Outcome& outcome, std::size_t run, double keys) {
   constexpr int kMostKeys = 3;
-  if (keys == 0) return "all nodes that are up serve the same";
-  std::string text = fmt::format("nodes that are up differ in {} key{}", keys, keys == 1 ? "" : "s");
+  if (keys == 0) return "all live nodes serve the same values";
+  std::string text = fmt::format("live nodes differ in {} key{}", keys, keys == 1 ? "" : "s");
   if (outcome.programs) return text;  // a finding says more
   int shown = 0;
   for (const measure::Apart& apart : outcome.served->apart)
@@ -275,10 +275,10 @@ std::string why_no_version(const Outcome& outcome) {
   if (outcome.programs && std::ranges::any_of(outcome.programs->findings, [](const measure::Finding& each) {
         return each.flaw.kind == checks::kUnseen.kind;
       }))
-    return "the read cannot show the versions of a node that restarted or lost its subscription";
+    return "\"read\" cannot show the writes of a node that restarted or lost its subscription";
   if (!outcome.programs || outcome.programs->unanswered == 0) return "no version was published";
-  return outcome.versions.empty() ? "no node acknowledged a version"
-                                  : "in some runs, no node acknowledged a version";
+  return outcome.versions.empty() ? "no node acknowledged a write"
+                                  : "in some runs, no node acknowledged a write";
 }
 
 std::string nothing_during(const std::string& phase) {
@@ -292,8 +292,9 @@ void judge_fact(const Scenario& scenario, std::size_t expectation, const Outcome
   const Worst worst = worst_of(condition, std::span(runs).first(asked));
   const double value = worst.fact.seen;
   if (std::isnan(value)) {
-    judged.why = judged.during.empty() ? why_unobserved(condition, outcome) : nothing_during(judged.during);
-    if (condition.figure != nullptr && outcome.programs) judged.why.insert(0, "not judged: ");
+    judged.obstacle =
+        judged.during.empty() ? why_unobserved(condition, outcome) : nothing_during(judged.during);
+    judged.why = (condition.figure != nullptr && outcome.programs ? "not checked: " : "") + judged.obstacle;
     if (is_optional(scenario, expectation)) judged.verdict = Verdict::pass;
     judged.is_waived = judged.verdict == Verdict::pass;
     return;
@@ -311,7 +312,7 @@ void judge_fact(const Scenario& scenario, std::size_t expectation, const Outcome
       condition.metric == Metric::converged ? apart(outcome, worst.run, value) : seen(condition, worst);
   if (worst.verdict == Verdict::fail) judged.why += first_finding(condition, outcome, worst.run);
   if (outcome.runs > 1 && knows_each_run(outcome))
-    judged.why += fmt::format(" in seed {}", outcome.seed + worst.run);
+    judged.why += fmt::format(" with seed {}", outcome.seed + worst.run);
   if (asked > 1) judged.why += fmt::format(", the worst of {} runs", asked);
   if (worst.verdict == Verdict::inconclusive) judged.why += "; " + why_unsure(scenario, outcome);
   look_at_added_runs(condition, std::span(runs).subspan(asked), judged);

@@ -41,7 +41,8 @@ struct Judged {
   std::string why;          ///< one sentence for people; if inconclusive, it says what would decide it
   std::string during = {};  ///< the phase it is about; empty: all of the run
   scenario::Severity severity = scenario::Severity::fail;  ///< a warning does not affect the verdict
-  bool is_waived = false;  ///< it was not judged, but nobody asked for it, so it lets the run pass
+  bool is_waived = false;     ///< it was not judged, but nobody asked for it, so it lets the run pass
+  std::string obstacle = {};  ///< Why no run showed the metric. It is empty if one did.
 };
 
 /// The verdict on one result.
