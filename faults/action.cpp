@@ -130,26 +130,27 @@ std::vector<scenario::Misfit> misfits_of_action(const scenario::Fault& rule,
 }  // namespace
 
 Kind action() {
-  return {.known = {.declaration =
-                        {.name = "action",
-                         .summary = "runs a command of an operator on nodes that are up",
-                         .parameters =
-                             {{"do", ParameterType::name, "", "one of [nodes.actions], or \"remove\""},
-                              {"nodes", ParameterType::nodes, "*",
-                               "where; a random choice is made anew each time the fault starts"},
-                              {"target", ParameterType::nodes, "none",
-                               "the nodes to remove, or those for {target}; they are not asked themselves"}},
-                         .worlds = "servers"},
-                    .on_messages = false,
-                    .lasting = false,
-                    .effect = Effect::asks,
-                    .changes_cluster = [](const scenario::Fault&) { return true; }},
-          .drawings = drawings_of_action(),
-          .length_key = "",
-          .misfits = misfits_of_action,
-          .why_not_elsewhere = "other nodes take no commands of an operator",
-          .instruction = "Run the action {do} on {nodes}",
-          .on_nodes = new_fault<Action>};
+  return {
+      .known = {.declaration =
+                    {.name = "action",
+                     .summary = "runs an operator's command on nodes that are up",
+                     .parameters =
+                         {{"do", ParameterType::name, "", "one of [nodes.actions], or \"remove\""},
+                          {"nodes", ParameterType::nodes, "*",
+                           "the nodes that run it; a random choice is made anew each time the fault starts"},
+                          {"target", ParameterType::nodes, "none",
+                           "the nodes to remove, or those for {target}; the command does not run on them"}},
+                     .worlds = "servers"},
+                .on_messages = false,
+                .lasting = false,
+                .effect = Effect::asks,
+                .changes_cluster = [](const scenario::Fault&) { return true; }},
+      .drawings = drawings_of_action(),
+      .length_key = "",
+      .misfits = misfits_of_action,
+      .why_not_elsewhere = "other nodes take no operator commands",
+      .instruction = "Run the action {do} on {nodes}",
+      .on_nodes = new_fault<Action>};
 }
 
 }  // namespace hearsay::faults

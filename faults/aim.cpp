@@ -97,9 +97,9 @@ void check_aims(const scenario::Scenario& scenario, std::vector<Problem>& proble
     const Refusals refuse = {fault, problems};
     if (!server) refuse.key("opened_by", "needs servers: [nodes] with a \"port\"");
     if (scenario.programs.command.empty() && scenario.gossip.protocol == "memberlist") {
-      refuse.key("port", "needs servers: a model has no ports");
+      refuse.key("port", "needs servers: a built-in protocol has no ports");
       if (fault.protocol == "http")
-        refuse.key("protocol", "must be \"udp\" or \"tcp\": the model speaks no HTTP");
+        refuse.key("protocol", "must be \"udp\" or \"tcp\": the built-in protocol does not use HTTP");
       else
         check_protocol(refuse);
       continue;

@@ -158,26 +158,28 @@ std::vector<Drawing> drawings_of_burst() {
 
 Kind burst() {
   return {
-      .known =
-          {.declaration =
-               {.name = "burst",
-                .summary = "drops bursts of messages: the Gilbert-Elliott model",
-                .parameters =
-                    {{"probability", ParameterType::share, "none", "the mean loss"},
-                     {"burst_length", ParameterType::number, "none",
-                      "mean number of messages dropped in a row"},
-                     {"p", ParameterType::share, "none",
-                      "the chance to enter the bad state, per message; in place of probability"},
-                     {"r", ParameterType::share, "none", "the chance to leave the bad state, per message"},
-                     {"1-h", ParameterType::share, "100%", "the chance to drop a message in the bad state"},
-                     {"1-k", ParameterType::share, "0%", "the chance to drop a message in the good state"},
-                     Scope::parameter("which messages share a state")},
-                .worlds = "sim, live, programs"},
-           .on_messages = true,
-           .lasting = true,
-           .ramps = {"probability", "p", "r", "1-h", "1-k"},
-           .check = check_burst,
-           .effect = Effect::drops},
+      .known = {.declaration =
+                    {.name = "burst",
+                     .summary = "drops bursts of messages: the Gilbert-Elliott model",
+                     .parameters =
+                         {{"probability", ParameterType::share, "none", "the mean loss"},
+                          {"burst_length", ParameterType::number, "none",
+                           "mean number of messages dropped in a row"},
+                          {"p", ParameterType::share, "none",
+                           "the probability of entering the bad state, per message; in place of probability"},
+                          {"r", ParameterType::share, "none",
+                           "the probability of leaving the bad state, per message"},
+                          {"1-h", ParameterType::share, "100%",
+                           "the probability of dropping a message in the bad state"},
+                          {"1-k", ParameterType::share, "0%",
+                           "the probability of dropping a message in the good state"},
+                          Scope::parameter("which messages share a state")},
+                     .worlds = "sim, live, programs"},
+                .on_messages = true,
+                .lasting = true,
+                .ramps = {"probability", "p", "r", "1-h", "1-k"},
+                .check = check_burst,
+                .effect = Effect::drops},
       .drawings = drawings_of_burst(),
       .target = Target::losses,
       .instruction = "Drop bursts of messages",

@@ -20,10 +20,10 @@ class Corrupt final : public ChanceFault {
 
 Kind corrupt() {
   return {.known = {.declaration = {.name = "corrupt",
-                                    .summary =
-                                        "garbles messages on their way, so that their receivers reject them",
+                                    .summary = "corrupts messages in transit. A built-in node rejects such a "
+                                               "message; a server receives it, and may use it",
                                     .parameters = {{"probability", ParameterType::share, "",
-                                                    "the chance that a message is garbled"}},
+                                                    "the probability that a message is corrupted"}},
                                     .worlds = "sim, live, programs"},
                     .on_messages = true,
                     .lasting = true,
@@ -34,8 +34,8 @@ Kind corrupt() {
                         .keys = [](const Draw& draw, const Stage&) { return draw.probability(5, 30); },
                         .place = Drawing::Place::last_round}},
           .target = Target::datagrams,
-          .instruction = "Damage {probability} of the messages",
-          .narration = "the network damages {probability} of the messages",
+          .instruction = "Corrupt {probability} of the messages",
+          .narration = "the network corrupts {probability} of the messages",
           .on_messages = new_fault<Corrupt>};
 }
 

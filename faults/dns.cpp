@@ -85,9 +85,8 @@ Kind dns() {
   return {
       .known = {.declaration =
                     {.name = "dns",
-                     .summary =
-                         "makes lookups of names fail, or gives late or old answers. Without an end, it "
-                         "goes on for the names of nodes that stay down",
+                     .summary = "makes DNS lookups fail, or gives late or stale answers. Without an end, it "
+                                "continues for the names of nodes that stay down",
                      .parameters = {{"from", ParameterType::nodes, "*", "whose lookups it hits"},
                                     {"how",
                                      ParameterType::choice,
@@ -96,7 +95,8 @@ Kind dns() {
                                      "before the fault; none: slow with a delay, else missing",
                                      {"missing", "timeout", "stale", "slow"}},
                                     {"names", ParameterType::domains, "none", "which names; none: all"},
-                                    Parameter::duration("delay", "none", {0, kHour}, "of each answer")},
+                                    Parameter::duration("delay", "none", {0, kHour},
+                                                        "the delay of each answer")},
                      .worlds = "servers"},
                 .on_messages = false,
                 .lasting = true,
@@ -107,8 +107,8 @@ Kind dns() {
       .outlasts = [](const scenario::Fault& rule, NodeId) { return name_fault_of(rule).delay; },
       .why_not_elsewhere = "other nodes look up no names",
       .blocks = true,
-      .instruction = "Disturb the lookups of DNS on {from}",
-      .narration = "the lookups of DNS on {from} are disturbed",
+      .instruction = "Disrupt DNS lookups on {from}",
+      .narration = "DNS lookups on {from} are disrupted",
       .on_nodes = new_fault<Dns>};
 }
 

@@ -74,28 +74,29 @@ std::vector<Drawing> drawings_of_drop() {
 }  // namespace
 
 Kind drop() {
-  return {.known = {.declaration = {.name = "drop",
-                                    .summary = "drops messages, each independently of the others",
-                                    .parameters = {{"probability", ParameterType::share, "",
-                                                    "the chance to drop a message"},
-                                                   {"what",
-                                                    ParameterType::choice,
-                                                    "request",
-                                                    "drops the message, or its response (it arrives, but the "
-                                                    "sender does not know), or each by this chance; "
-                                                    "of programs, only servers of HTTP have responses",
-                                                    {"request", "response", "both"}}},
-                                    .worlds = "sim, live, programs"},
-                    .on_messages = true,
-                    .lasting = true,
-                    .ramps = {"probability"},
-                    .effect = Effect::drops,
-                    .is_uniform = true},
-          .drawings = drawings_of_drop(),
-          .target = Target::losses,
-          .instruction = "Drop {probability} of the {dropped}",
-          .narration = "the network drops {probability} of the {dropped}",
-          .on_messages = new_fault<Drop>};
+  return {
+      .known = {.declaration =
+                    {.name = "drop",
+                     .summary = "drops messages, each independently of the others",
+                     .parameters =
+                         {{"probability", ParameterType::share, "", "the probability of dropping a message"},
+                          {"what",
+                           ParameterType::choice,
+                           "request",
+                           "drops the message, or its response (it arrives, but the sender does not know), "
+                           "or each with this probability; among programs, only HTTP servers have responses",
+                           {"request", "response", "both"}}},
+                     .worlds = "sim, live, programs"},
+                .on_messages = true,
+                .lasting = true,
+                .ramps = {"probability"},
+                .effect = Effect::drops,
+                .is_uniform = true},
+      .drawings = drawings_of_drop(),
+      .target = Target::losses,
+      .instruction = "Drop {probability} of the {dropped}",
+      .narration = "the network drops {probability} of the {dropped}",
+      .on_messages = new_fault<Drop>};
 }
 
 }  // namespace hearsay::faults

@@ -32,9 +32,9 @@ std::vector<Drawing> drawings_of_duplicate() {
 
 Kind duplicate() {
   return {.known = {.declaration = {.name = "duplicate",
-                                    .summary = "copies messages; later faults judge each copy on its own",
+                                    .summary = "duplicates messages; later faults treat each copy separately",
                                     .parameters = {{"probability", ParameterType::share, "",
-                                                    "the chance that a message is copied"},
+                                                    "the probability that a message is duplicated"},
                                                    Parameter::count("copies", "1", {1, 1000},
                                                                     "how many copies are added")},
                                     .worlds = "sim, live, programs"},
@@ -44,8 +44,8 @@ Kind duplicate() {
                     .effect = Effect::copies},
           .drawings = drawings_of_duplicate(),
           .target = Target::datagrams,
-          .instruction = "Copy {probability} of the messages",
-          .narration = "the network copies {probability} of the messages",
+          .instruction = "Duplicate {probability} of the messages",
+          .narration = "the network duplicates {probability} of the messages",
           .on_messages = new_fault<Duplicate>};
 }
 

@@ -29,7 +29,7 @@ class Hold final : public MessageFault {
 
 std::vector<scenario::Misfit> check_hold(const scenario::Fault& rule) {
   if (rule.window.length != kNever) return {};
-  return {{"", "needs \"for\" or \"until\": its messages go on when it closes", "\"for\" or \"until\""}};
+  return {{"", "needs \"for\" or \"until\": its messages are released when it ends", "\"for\" or \"until\""}};
 }
 
 std::vector<Drawing> drawings_of_hold() {
@@ -59,27 +59,26 @@ std::vector<Drawing> drawings_of_hold() {
 }  // namespace
 
 Kind hold() {
-  return {
-      .known = {.declaration = {.name = "hold",
-                                .summary = "holds messages back, and lets them go on when it closes. A held "
-                                           "packet of TCP also holds the later ones of its connection",
-                                .parameters = {},
-                                .worlds = "programs"},
-                .on_messages = true,
-                .lasting = true,
-                .check = check_hold,
-                .effect = Effect::delays},
-      .drawings = drawings_of_hold(),
+  return {.known = {.declaration = {.name = "hold",
+                                    .summary = "holds messages back, and releases them when it ends. A held "
+                                               "TCP packet also blocks the later ones of its connection",
+                                    .parameters = {},
+                                    .worlds = "programs"},
+                    .on_messages = true,
+                    .lasting = true,
+                    .check = check_hold,
+                    .effect = Effect::delays},
+          .drawings = drawings_of_hold(),
 
-      .longest_delay = [](const scenario::Fault& rule) -> Longest {
-        return {rule.spread ? rule.spread->earliest.length + rule.spread->length : rule.window.length};
-      },
-      .delay_keys = {"for", "until"},
-      .why_not_elsewhere = "for a model, use \"delay\" or \"reorder\"",
-      .blocks = true,
-      .instruction = "Hold back the messages",
-      .narration = "the network holds back the messages",
-      .on_messages = new_fault<Hold>};
+          .longest_delay = [](const scenario::Fault& rule) -> Longest {
+            return {rule.spread ? rule.spread->earliest.length + rule.spread->length : rule.window.length};
+          },
+          .delay_keys = {"for", "until"},
+          .why_not_elsewhere = "for a built-in protocol, use \"delay\" or \"reorder\"",
+          .blocks = true,
+          .instruction = "Hold back the messages",
+          .narration = "the network holds back the messages",
+          .on_messages = new_fault<Hold>};
 }
 
 }  // namespace hearsay::faults

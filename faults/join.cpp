@@ -87,8 +87,8 @@ std::vector<LateNode> late_nodes(const scenario::Scenario& scenario) {
 Kind join() {
   return {
       .known = {.declaration = {.name = "join",
-                                .summary = "keeps nodes out of the cluster until it acts; then they start, "
-                                           "and join. With \"every\", one after the other",
+                                .summary = "keeps nodes out of the cluster until the fault starts; then they "
+                                           "start and join. With \"every\", they join one at a time",
                                 .parameters = {{"nodes", ParameterType::nodes, "",
                                                 "which nodes; they count in cluster.nodes"},
                                                Parameter::choice("peers", {"joined", "all"},

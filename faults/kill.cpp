@@ -45,7 +45,8 @@ std::vector<Drawing> drawings_of_kill() {
 
 Kind kill() {
   return {.known = {.declaration = {.name = "kill",
-                                    .summary = "stops nodes: they refuse messages, and their timers are gone",
+                                    .summary =
+                                        "stops nodes: they refuse messages, and their timers are cancelled",
                                     .parameters = parameters_of_takedown({"wipe", "keep"}, kMoment),
                                     .worlds = "sim, live, programs"},
                     .on_messages = false,

@@ -146,7 +146,8 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
       fault.has("address") && fault.is("address", "new") && subnet &&
       subnet->capacity() < 2 * scenario.cluster.nodes)
     refuse("address", "cannot be \"new\": \"subnet\" in [nodes] is too small for two addresses of each node");
-  if (fault.when && !has_programs) refuse("when", "needs programs in [nodes]: a model has no log");
+  if (fault.when && !has_programs)
+    refuse("when", "needs programs in [nodes]: a built-in protocol has no log");
   if (fault.when && fault.effect == Effect::settles)
     refuse("when", "is not for settle: a round ends at a fixed time");
   if (fault.when && scenario::asks_recovery(scenario))

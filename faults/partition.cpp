@@ -191,18 +191,18 @@ Kind partition() {
       .known = {.declaration =
                     {.name = "partition",
                      .summary = "drops every message that crosses from one side to the other",
-                     .parameters = {{"between", ParameterType::sides, "",
-                                     "the sides that cannot reach each other, such as [[0, 1, 2], [3, 4]]; "
-                                     "but [[0, 1], [2, 3]] is two pairs, and cuts two links"},
-                                    {"direction",
-                                     ParameterType::choice,
-                                     "both",
-                                     "one-way: only from the first side to the second",
-                                     {"both", "one-way"}},
-                                    Parameter::choice(
-                                        "how", {"silent", "unreachable"},
-                                        "unreachable: the sends of servers also fail, with ENETUNREACH")
-                                        .only_for(Parameter::Needs::servers, "only their sends can fail")},
+                     .parameters =
+                         {{"between", ParameterType::sides, "",
+                           "the sides that cannot reach each other, such as [\"0..1\", \"2..3\"] or [[0, 1, "
+                           "2], [3, 4]]; but [[0, 1], [2, 3]] is two pairs, and cuts only two links"},
+                          {"direction",
+                           ParameterType::choice,
+                           "both",
+                           "one-way: only from the first side to the second",
+                           {"both", "one-way"}},
+                          Parameter::choice("how", {"silent", "unreachable"},
+                                            "unreachable: the sends of servers also fail, with ENETUNREACH")
+                              .only_for(Parameter::Needs::servers, "only their sends can fail")},
                      .worlds = "sim, live, programs"},
                 .on_messages = true,
                 .lasting = true,

@@ -28,7 +28,7 @@ Kind pause() {
   return {
       .known = {.declaration =
                     {.name = "pause",
-                     .summary = "freezes nodes while it lasts: their timers and messages wait until it ends",
+                     .summary = "pauses nodes: their timers and messages wait until the fault ends",
                      .parameters = {{"nodes", ParameterType::nodes, "",
                                      "which nodes; a random choice is made anew each time the fault starts"}},
                      .worlds = "sim, live, programs"},
@@ -37,8 +37,8 @@ Kind pause() {
                 .effect = Effect::pauses},
       .drawings = drawings_of_pause(),
       .blocks = true,
-      .instruction = "Freeze {nodes}",
-      .narration = "{nodes} {is} frozen",
+      .instruction = "Pause {nodes}",
+      .narration = "{nodes} {is} paused",
       .on_nodes = new_fault<Pause>};
 }
 

@@ -39,8 +39,8 @@ std::vector<Instruction> instructions_for(const measure::Journal& journal, const
     const scenario::Fault rule = rule_of(step, scenario);
     std::string text = Wording(rule, scenario).instruction() + '.';
     if (const std::optional<scenario::When>& when = scenario.faults.at(step.fault - 1U).when)
-      text += fmt::format(" This begins {} after a line of a log that matches {}.",
-                          format_duration(when->after), quote(when->log));
+      text += fmt::format(" This starts {} after a log line that matches {}.", format_duration(when->after),
+                          quote(when->log));
     all.push_back({step.at, rule.name, std::move(text)});
   }
   std::ranges::stable_sort(all, {}, &Instruction::at);

@@ -36,8 +36,8 @@ std::vector<Drawing> drawings_of_power_off() {
 
 Kind power_off() {
   return {.known = {.declaration = {.name = "power-off",
-                                    .summary = "cuts the power of machines: they fall silent, and their "
-                                               "folders keep only what was synced",
+                                    .summary = "cuts the power of machines: they stop responding, and their "
+                                               "data directories keep only what was synced",
                                     .parameters = parameters_of_takedown({"keep", "wipe"}, kMoment),
                                     .worlds = "programs"},
                     .on_messages = false,
@@ -49,7 +49,7 @@ Kind power_off() {
           .milder = {{"state", "keep"}, {"address", "same"}, {"moment", "exact"}},
           .without_excuse = keeping_the_node,
           .takes_down = [](const scenario::Fault&) { return Takedown::How::power_off; },
-          .why_not_elsewhere = "the nodes of a model have no machine; use kind = \"kill\"",
+          .why_not_elsewhere = "built-in nodes have no machine; use kind = \"kill\"",
           .instruction = "Cut the power of {nodes}",
           .on_nodes = [](const Context& context) { return taking_down(context, Takedown::How::power_off); }};
 }

@@ -120,9 +120,9 @@ std::vector<Drawing> drawings_of_reorder() {
 Kind reorder() {
   return {.known = {.declaration =
                         {.name = "reorder",
-                         .summary = "holds a share of the messages back, so that later ones overtake them",
+                         .summary = "holds a fraction of the messages back, so that later ones overtake them",
                          .parameters = {{"probability", ParameterType::share, "",
-                                         "the chance that a message is held back"},
+                                         "the probability that a message is held back"},
                                         {"behind", ParameterType::count, "none",
                                          "a message waits for this many later messages of its scope"},
                                         {"delay", ParameterType::duration_range, "none",

@@ -29,7 +29,7 @@ Kind reset() {
                          .summary =
                              "cuts connections in mid-request: the message is dropped, and its sender knows",
                          .parameters = {{"probability", ParameterType::share, "",
-                                         "the chance that a message is cut off"}},
+                                         "the probability that a message is cut off"}},
                          .worlds = "sim, live, programs"},
                     .on_messages = true,
                     .lasting = true,

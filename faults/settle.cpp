@@ -38,7 +38,7 @@ std::vector<scenario::Misfit> misfits_of_settle(const scenario::Fault& rule,
 
 Kind settle() {
   return {.known = {.declaration = {.name = "settle",
-                                    .summary = "ends a round: all faults heal, and the cluster must settle. "
+                                    .summary = "ends a round: all faults end, and the cluster must converge. "
                                                "Later faults and writes wait for that",
                                     .parameters = {},
                                     .worlds = "programs"},
@@ -47,9 +47,9 @@ Kind settle() {
                     .effect = Effect::settles},
           .length_key = "",
           .misfits = misfits_of_settle,
-          .why_not_elsewhere = "for a model, use \"after_heal\" in [[expect]]",
-          .instruction = "End all faults, and wait until the cluster has settled",
-          .narration = "all faults end, and the cluster gets time to settle",
+          .why_not_elsewhere = "for a built-in protocol, use \"after_heal\" in [[expect]]",
+          .instruction = "End all faults, and wait until the cluster has converged",
+          .narration = "all faults end, and the cluster gets time to converge",
           .on_nodes = new_fault<Settle>};
 }
 

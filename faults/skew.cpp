@@ -69,8 +69,8 @@ Kind skew() {
                      {"factor", ParameterType::factor, "none",
                       "speed of the nodes' clocks; 0.5: half as fast"},
                      Parameter{"step", ParameterType::step, "none",
-                               "in place of factor: only the wall clock jumps, at one moment and for good"}
-                         .only_for(Parameter::Needs::programs, "the nodes of a model have no wall clock")},
+                               "in place of factor: only the wall clock jumps, once and permanently"}
+                         .only_for(Parameter::Needs::programs, "built-in nodes have no wall clock")},
                 .worlds = "sim, live, programs in virtual time"},
            .on_messages = false,
            .lasting = true,

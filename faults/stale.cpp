@@ -46,19 +46,19 @@ class Stale final : public ChanceFault {
 }  // namespace
 
 Kind stale() {
-  return {
-      .known = {.declaration = {.name = "stale",
-                                .summary = "with a message, also sends an older version still on its way",
-                                .parameters = {{"probability", ParameterType::share, "",
-                                                "the chance that a message brings an older version along"}},
-                                .worlds = "sim, live"},
-                .on_messages = true,
-                .lasting = true,
-                .ramps = {"probability"},
-                .effect = Effect::copies},
-      .instruction = "Send an older version along with {probability} of the messages",
-      .narration = "an older version comes along with {probability} of the messages",
-      .on_messages = new_fault<Stale>};
+  return {.known = {.declaration =
+                        {.name = "stale",
+                         .summary = "with a message, also sends an older version still on its way",
+                         .parameters = {{"probability", ParameterType::share, "",
+                                         "the probability that a message brings an older version along"}},
+                         .worlds = "sim, live"},
+                    .on_messages = true,
+                    .lasting = true,
+                    .ramps = {"probability"},
+                    .effect = Effect::copies},
+          .instruction = "Send an older version along with {probability} of the messages",
+          .narration = "an older version comes along with {probability} of the messages",
+          .on_messages = new_fault<Stale>};
 }
 
 }  // namespace hearsay::faults

@@ -32,21 +32,21 @@ std::string drawn_stall(const Draw& draw, const Stage& stage) {
 
 Kind stall() {
   return {
-      .known = {.declaration =
-                    {.name = "stall",
-                     .summary =
-                         "makes one thread of a server late at a system call, while its other threads run on",
-                     .parameters = {{"nodes", ParameterType::nodes, "*",
-                                     "which nodes; a random choice is made anew each time the fault starts"},
-                                    {"probability", ParameterType::share, "6%",
-                                     "for each call that reads, writes or connects"},
-                                    Parameter::duration(
-                                        "delay", "200ms", {0},
-                                        "the longest stall; each is this, halved 0 to 11 times")},
-                     .worlds = "servers"},
-                .on_messages = false,
-                .lasting = true,
-                .effect = Effect::stalls},
+      .known =
+          {.declaration =
+               {.name = "stall",
+                .summary =
+                    "delays one thread of a server at a system call, while its other threads keep running",
+                .parameters = {{"nodes", ParameterType::nodes, "*",
+                                "which nodes; a random choice is made anew each time the fault starts"},
+                               {"probability", ParameterType::share, "6%",
+                                "for each call that reads, writes or connects"},
+                               Parameter::duration("delay", "200ms", {0},
+                                                   "the longest stall; each is this, halved 0 to 11 times")},
+                .worlds = "servers"},
+           .on_messages = false,
+           .lasting = true,
+           .effect = Effect::stalls},
       .drawings =
           {{.name = "slow threads", .noun = "threads that stall", .keys = drawn_stall, .least_nodes = 1}},
       .why_not_elsewhere = "Hearsay sees all system calls only of servers",

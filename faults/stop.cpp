@@ -27,25 +27,23 @@ std::vector<Drawing> drawings_of_stop() {
 }  // namespace
 
 Kind stop() {
-  return {
-      .known = {.declaration =
-                    {.name = "stop",
-                     .summary =
-                         "asks nodes to leave, by SIGTERM or by \"leave\" in [nodes]; their exit is no crash",
-                     .parameters = parameters_of_takedown({"keep", "wipe"}, kGrace),
-                     .worlds = "programs"},
-                .on_messages = false,
-                .lasting = false,
-                .effect = Effect::stops,
-                .changes_cluster = [](const scenario::Fault&) { return true; }},
-      .drawings = drawings_of_stop(),
-      .length_key = kRestart,
-      .milder = {{"state", "keep"}, {"address", "same"}},
-      .without_excuse = keeping_the_node,
-      .takes_down = [](const scenario::Fault&) { return Takedown::How::stop; },
-      .why_not_elsewhere = "the nodes of a model say no goodbye; use kind = \"kill\"",
-      .instruction = "Shut down {nodes} gracefully",
-      .on_nodes = [](const Context& context) { return taking_down(context, Takedown::How::stop); }};
+  return {.known = {.declaration = {.name = "stop",
+                                    .summary = "asks nodes to leave, by SIGTERM or by \"leave\" in [nodes]; "
+                                               "their exit does not count as a crash",
+                                    .parameters = parameters_of_takedown({"keep", "wipe"}, kGrace),
+                                    .worlds = "programs"},
+                    .on_messages = false,
+                    .lasting = false,
+                    .effect = Effect::stops,
+                    .changes_cluster = [](const scenario::Fault&) { return true; }},
+          .drawings = drawings_of_stop(),
+          .length_key = kRestart,
+          .milder = {{"state", "keep"}, {"address", "same"}},
+          .without_excuse = keeping_the_node,
+          .takes_down = [](const scenario::Fault&) { return Takedown::How::stop; },
+          .why_not_elsewhere = "built-in nodes have no graceful shutdown; use kind = \"kill\"",
+          .instruction = "Shut down {nodes} gracefully",
+          .on_nodes = [](const Context& context) { return taking_down(context, Takedown::How::stop); }};
 }
 
 }  // namespace hearsay::faults

@@ -55,6 +55,6 @@ inline const Parameter kMoment = Parameter::choice(
     "moment", {"exact", "busy"},
     "busy: a program in virtual time dies at one of its next writes, within 100ms; a server within 2s");
 inline const Parameter kGrace =
-    Parameter::duration("grace", "30s", {0}, "a node that has not left after so long is killed");
+    Parameter::duration("grace", "30s", {0}, "a node that has not left within this time is killed");
 
 }  // namespace hearsay::faults

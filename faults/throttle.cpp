@@ -133,7 +133,7 @@ Kind throttle() {
                                          "how many bytes of message bodies may pass; in place of rate"},
                                         {"queue", ParameterType::count, "100",
                                          "how many messages may wait; further ones are dropped"},
-                                        Scope::parameter("which messages share a rate")},
+                                        Scope::parameter("which messages share one rate limit")},
                          .worlds = "sim, live, programs"},
                     .on_messages = true,
                     .lasting = true,

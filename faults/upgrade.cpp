@@ -97,10 +97,10 @@ Kind upgrade() {
       .known = {.declaration =
                     {.name = "upgrade",
                      .summary = "takes nodes down one after the other, and starts each with another command; "
-                                "they keep their folders",
+                                "they keep their data directories",
                      .parameters =
                          {{"command", ParameterType::command, "none",
-                           "what the nodes run from then on; none: what each began the run with"},
+                           "what the nodes run from then on; none: the command that each had at the start"},
                           {"nodes", ParameterType::nodes, "*", "which nodes, in the order of their ids"},
                           {kRestart, ParameterType::duration_range, "1s", "how long each node stays down"},
                           Parameter::duration("gap", "5s", {kMicrosecond},
@@ -129,7 +129,7 @@ Kind upgrade() {
             return nodes * (rule.get<Duration>("gap") + scenario::longest_downtime(rule).value_or(0));
           },
       .takes_down = how_of_upgrade,
-      .why_not_elsewhere = "to restart the nodes of a model, use kind = \"kill\"",
+      .why_not_elsewhere = "to restart built-in nodes, use kind = \"kill\"",
       .instruction = "Restart {nodes}, one after the other",
       .on_nodes = new_fault<Upgrade>};
 }
