@@ -181,7 +181,7 @@ class AskReader {
     if (has_life(ask_.match) != has_life(ask_.gone) || has_life(ask_.list))
       report(
           ask_.gone.empty()
-              ? R"(has a group "life", which works only beside "gone"; to tell lives apart in a whole view, use "identity")"
+              ? R"(has a group "life", which works only beside "gone"; to tell incarnations apart in a whole view, use "identity")"
               : R"(has a group "life" in only one of its two patterns; put it into both)");
   }
 

@@ -216,7 +216,7 @@ struct BoundKind {
 
 BoundKind bound_kind(const Condition& condition) {
   if (condition.is_share()) {
-    return {parse_share, "a share such as 99% or 0.99"};
+    return {parse_share, "a fraction such as 99% or 0.99"};
   }
   if (condition.is_time()) {
     return {parse_microseconds, "a duration such as 8s (units us, ms, s, m, h)"};

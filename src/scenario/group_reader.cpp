@@ -256,7 +256,7 @@ void complete_servers(Programs& programs, NodeId nodes, const Location& where,
                               whole.write ? "write" : "read", whole.write ? "read" : "write")});
     else if (!whole.write && !has_other_checks(whole))
       problems.push_back(
-          {where, R"(no node has "read", "members", "agree" or an invariant: nothing is judged)"});
+          {where, R"(no node has "read", "members", "agree" or an invariant: nothing is checked)"});
   }
 }
 

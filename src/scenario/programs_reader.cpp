@@ -164,7 +164,7 @@ Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const
   fields.read(keys.quiet, clients.quiet);
   if (fields.read(keys.recheck, clients.recheck) && !scenario.programs.server)
     fields.refuse(*fields.find("recheck"),
-                  "is only for servers: other programs are read only once in the end");
+                  "is only for servers: other programs are read only once, at the end of the run");
   if (fields.read(keys.watch, clients.watch) && !scenario.programs.server)
     fields.refuse(*fields.find("watch"), "is only for servers");
   if (fields.read(keys.last_writes, clients.last_writes) &&
@@ -218,9 +218,11 @@ void check_programs(const Scenario& scenario, Fields& top, std::vector<Problem>&
                                            key)});
   for (const char* key : {"fanout", "retry", "entries"})
     if (const Member* member = table->find(key))
-      problems.push_back({member->node.where, fmt::format("\"{}\" in [publish] does not apply to programs: a "
-                                                          "client sends each version once, to one node",
-                                                          key)});
+      problems.push_back(
+          {member->node.where,
+           fmt::format(
+               "\"{}\" in [publish] does not apply to programs: a client sends each write once, to one node",
+               key)});
 }
 
 void expect_of_programs(Scenario& scenario, const Known& known, const Location& where) {

@@ -160,7 +160,7 @@ ValueType<std::int64_t> count_of_nodes(std::int64_t least, const Members& member
 }
 
 ValueType<double> share() {
-  return number_within("a share from 0 to 1, such as \"30%\" or 0.3", 0, 1, parse_share);
+  return number_within("a fraction from 0 to 1, such as \"30%\" or 0.3", 0, 1, parse_share);
 }
 
 ValueType<bool> yes_or_no() {

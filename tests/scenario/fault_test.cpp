@@ -132,23 +132,23 @@ TEST(BadFault, SaysWhatIsWrongWithParameters) {
           {with("kind = 'drop'", "probabilty = '30%'"),
            "5:1: unknown key \"probabilty\" in fault \"wifi\"; did you mean \"probability\"?"},
           {with("kind = 'drop'", ""),
-           "2:1: missing key \"probability\" in fault \"wifi\": a share from 0 to 1, such as \"30%\" or 0.3"},
+           "2:1: missing key \"probability\" in fault \"wifi\": a fraction from 0 to 1, such as \"30%\" or "
+           "0.3"},
           {with("kind = 'drop'", "probability = 1.5"),
-           "5:15: \"probability\" in fault \"wifi\" must be a share from 0 to 1, such as \"30%\" or 0.3, not "
-           "1.5"},
+           "5:15: \"probability\" in fault \"wifi\" must be a fraction from 0 to 1, such as \"30%\" or 0.3, "
+           "not 1.5"},
           {with("kind = 'drop'", "probability = '130%'"),
-           "5:15: \"probability\" in fault \"wifi\" must be a share from 0 to 1, such as \"30%\" or 0.3, not "
-           "\"130%\""},
+           "5:15: \"probability\" in fault \"wifi\" must be a fraction from 0 to 1, such as \"30%\" or 0.3, "
+           "not \"130%\""},
           {with("kind = 'drop'", "probability = inf"),
-           "5:15: \"probability\" in fault \"wifi\" must be a share from 0 to 1, such as \"30%\" or 0.3, not "
-           "inf"},
+           "5:15: \"probability\" in fault \"wifi\" must be a fraction from 0 to 1, such as \"30%\" or 0.3, "
+           "not inf"},
           {with("kind = 'drop'", "probability = nan"),
-           "5:15: \"probability\" in fault \"wifi\" must be a share from 0 to 1, such as \"30%\" or 0.3, not "
-           "nan"},
+           "5:15: \"probability\" in fault \"wifi\" must be a fraction from 0 to 1, such as \"30%\" or 0.3, "
+           "not nan"},
           {with("kind = 'drop'", "probability = [1]"),
-           "5:15: \"probability\" in fault \"wifi\" must be a share from 0 to 1, such as \"30%\" or 0.3, not "
-           "an "
-           "array"},
+           "5:15: \"probability\" in fault \"wifi\" must be a fraction from 0 to 1, such as \"30%\" or 0.3, "
+           "not an array"},
           {with("kind = 'delay'", "delay = '1s'\ncopies = 0"),
            "6:10: \"copies\" in fault \"wifi\" must be a whole number of at least 1, such as 3, not 0"},
           {with("kind = 'delay'", "delay = 'never'"),

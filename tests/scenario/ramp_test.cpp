@@ -50,10 +50,10 @@ TEST(Ramp, SaysWhatIsWrongWithIt) {
             "\"10s\" }, not "
             "\"10%\""},
            {"{ from = 0, to = 1.5, over = '1s' }",
-            "5:25: \"to\" in the ramp of fault \"x\" must be a share from 0 to 1, such as \"30%\" or 0.3, "
+            "5:25: \"to\" in the ramp of fault \"x\" must be a fraction from 0 to 1, such as \"30%\" or 0.3, "
             "not 1.5"},
            {"{ from = 0, to = '5s', over = '1s' }",
-            "5:25: \"to\" in the ramp of fault \"x\" must be a share from 0 to 1, such as \"30%\" or 0.3, "
+            "5:25: \"to\" in the ramp of fault \"x\" must be a fraction from 0 to 1, such as \"30%\" or 0.3, "
             "not \"5s\""},
            {"{ from = 0, to = 1, over = '0s' }",
             "5:35: \"over\" in the ramp of fault \"x\" must be a duration above 0, such as \"10s\" " + unit +

@@ -129,8 +129,8 @@ TEST(Errors, AreAllReportedInOrderOfTheirPlaces) {
       "t.toml:3:10: \"rounds\" in [gossip] must be a whole number from 0 to 1000000, such as 5, not -1\n"
       "t.toml:4:1: unknown key \"fanot\" in [gossip]; did you mean \"fanout\"?\n"
       "t.toml:6:9: \"nodes\" in [cluster] must be a whole number from 1 to 268435456, such as 50, not 0\n"
-      "t.toml:10:15: \"probability\" in fault \"x\" must be a share from 0 to 1, such as \"30%\" or 0.3, not "
-      "2");
+      "t.toml:10:15: \"probability\" in fault \"x\" must be a fraction from 0 to 1, such as \"30%\" or 0.3, "
+      "not 2");
 }
 
 TEST(Errors, StopAtTheFirstThatIsNoToml) {

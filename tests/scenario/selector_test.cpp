@@ -60,7 +60,7 @@ TEST(Selector, RefusesWhatSelectsNothingThere) {
   EXPECT_EQ(refusal("nodes", "{ count = 0 }"),
             "has a count that must be a whole number from 1 to 10, such as 2, not 0");
   EXPECT_EQ(refusal("nodes", "{ share = nan }"),
-            "has a share that must be a share from 0 to 1, such as \"30%\" or 0.3, not nan");
+            "has a share that must be a fraction from 0 to 1, such as \"30%\" or 0.3, not nan");
 }
 
 TEST(Selector, RefusesOtherForms) {

@@ -77,22 +77,22 @@ class Rumor final : public Protocol {
 }  // namespace
 
 Kind rumor() {
-  return {
-      .declaration =
-          {.name = "rumor",
-           .summary = "a node spreads a version until too many others know it already",
-           .parameters = {direction("push"),
-                          Parameter::choice("interest", {"feedback", "blind"},
-                                            "counts rounds that told nobody new, or all rounds"),
-                          Parameter::choice(
-                              "stop", {"counter", "coin"},
-                              "a node stops after k counted rounds in a row, or by a chance of 1/k in each"),
-                          Parameter::count("k", "3", {1, 1'000'000},
-                                           "how long a node keeps spreading a version: see stop"),
-                          kFanout, kInterval, kTiming},
-           .worlds = "sim, live"},
-      .source = kDemers,
-      .make = make<Rumor>};
+  return {.declaration =
+              {.name = "rumor",
+               .summary = "a node spreads a version until too many others know it already",
+               .parameters =
+                   {direction("push"),
+                    Parameter::choice("interest", {"feedback", "blind"},
+                                      "counts rounds that reached no new node, or all rounds"),
+                    Parameter::choice(
+                        "stop", {"counter", "coin"},
+                        "a node stops after k counted rounds in a row, or with probability 1/k in each"),
+                    Parameter::count("k", "3", {1, 1'000'000},
+                                     "how long a node keeps spreading a version: see stop"),
+                    kFanout, kInterval, kTiming},
+               .worlds = "sim, live"},
+          .source = kDemers,
+          .make = make<Rumor>};
 }
 
 }  // namespace hearsay::protocol

@@ -68,22 +68,19 @@ class Swim final : public Protocol {
 }  // namespace
 
 Kind swim() {
-  return {
-      .declaration =
-          {.name = "swim",
-           .summary = "a node sends its news in one message, each version a limited number of times, and now "
-                      "and then compares all it holds with another node",
-           .parameters =
-               {kFanout, kInterval, kRetransmit, kExchangeInterval,
-                Parameter::choice(
-                    "carrier", {"gossip", "pings"},
-                    "gossip: nodes send only news; pings: all ping every round, and answers carry news, too, "
-                    "beyond the limit"),
-                kTiming},
-           .worlds = "sim, live"},
-      .delivers = true,
-      .source = "A. Das et al., \"SWIM\", DSN 2002, as hashicorp/memberlist does it",
-      .make = make<Swim>};
+  return {.declaration = {.name = "swim",
+                          .summary = "a node sends its updates in one message, each version a limited number "
+                                     "of times, and now and then compares all it holds with another node",
+                          .parameters = {kFanout, kInterval, kRetransmit, kExchangeInterval,
+                                         Parameter::choice(
+                                             "carrier", {"gossip", "pings"},
+                                             "gossip: nodes send only updates; pings: all ping every round, "
+                                             "and answers carry updates, too, beyond the limit"),
+                                         kTiming},
+                          .worlds = "sim, live"},
+          .delivers = true,
+          .source = "A. Das et al., \"SWIM\", DSN 2002, as hashicorp/memberlist does it",
+          .make = make<Swim>};
 }
 
 }  // namespace hearsay::protocol

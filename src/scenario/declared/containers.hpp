@@ -29,7 +29,7 @@ struct ContainerKeys : KeysOfTable {
   TypedKey<std::string> user =
       add("user", plain_text("1000:1000"), {"the user, and after a colon the group", "that of the image"});
   TypedKey<std::string> working_dir =
-      add("working_dir", absolute_path(), {"the folder in which it starts", "that of the image"});
+      add("working_dir", absolute_path(), {"its working directory", "that of the image"});
   TypedKey<std::string> stop_signal =
       add("stop_signal",
           text_that("a signal, such as \"SIGINT\"",
@@ -82,7 +82,7 @@ struct MountKeys : KeysOfTable {
   TypedKey<std::string> text = add("text", literal_text(), {"it is a file with this text", "none"});
   TypedKey<std::string> shared =
       add("shared", plain_text("data"),
-          {"all mounts with this name show the same folder, which loses no power", "none"});
+          {"all mounts with this name show the same folder, which a power loss does not affect", "none"});
   TypedKey<bool> temporary = add("temporary", yes_or_no(), {"it is empty at each start", "false"});
   TypedKey<bool> secret =
       add("secret", yes_or_no(), {"summaries mask the text of this file", "true below /run/secrets"});

@@ -32,44 +32,45 @@ struct FaultKeys : KeysOfTable {
                               {"a fault on messages hits only those to these receivers", "*"});
   TypedKey<std::string> protocol =
       add("protocol", choice({"udp", "tcp", "http"}),
-          {"for servers and memberlist: a fault on messages hits only datagrams, packets of TCP, or HTTP/1",
+          {"for servers and memberlist: a fault on messages hits only datagrams, TCP packets, or HTTP/1",
            "all that it can hit"});
   TypedKey<std::int64_t> port =
       add("port", whole_number(1, kHighestPort, 7946),
           {"a fault on the messages of servers hits only those from or to this port", "any port"});
-  TypedKey<Selector> opened_by = add(
-      "opened_by", selector_in<Selects::nodes>,
-      {"a fault on the messages of servers hits only the connections of TCP that these nodes opened", "*"});
+  TypedKey<Selector> opened_by =
+      add("opened_by", selector_in<Selects::nodes>,
+          {"a fault on the messages of servers hits only the TCP connections that these nodes opened", "*"});
   TypedKey<Times> at = add(
       "at", times(0, "5s"),
       {"when the fault starts, counted from the start of the run; from a range, each seed picks its own time",
        "the end of the warmup"});
   TypedKey<Times> length = add("for", times(1, "10s"), {"how long the fault lasts", "until the run settles"});
   TypedKey<Times> until =
-      add("until", times(1, "30s"), {"when the fault closes; in place of \"for\"", "when the run settles"});
+      add("until", times(1, "30s"), {"when the fault ends; in place of \"for\"", "when the run settles"});
   TypedKey<Duration> every =
-      add("every", duration(1, "20s"), {"the fault starts again and again, with this period", "only once"});
-  DeclaredKey when = add("when", "a table, such as { log = 'elected', on = 2, after = \"20ms\" }",
-                         {.meaning = "for programs: the fault starts \"after\" the first line from \"at\" on "
-                                     "that matches \"log\", \"on\" these nodes and \"within\" this time",
-                          .fallback = "none",
-                          .holds = "fault.when"});
+      add("every", duration(1, "20s"), {"the fault repeats with this period", "only once"});
+  DeclaredKey when = add(
+      "when", "a table, such as { log = 'elected', on = 2, after = \"20ms\" }",
+      {.meaning = "for programs: a log line starts the fault. It is the first line after \"at\" that matches "
+                  "\"log\"; \"on\", \"within\" and \"after\" say where, how soon, and with which delay",
+       .fallback = "none",
+       .holds = "fault.when"});
   TypedKey<std::int64_t> limit = add("limit", whole_number(1, kNoBound, 5),
                                      {"the fault hits at most this many messages or nodes", "no limit"});
   TypedKey<bool> optional =
       add("optional", yes_or_no(), {"true: the run may pass although the fault hits nothing", "false"});
-  DeclaredKey ramp =
-      add("ramp", "a table such as { from = \"0%\", to = \"30%\", over = \"10s\" }",
-          {.meaning = "a share or a duration of the fault changes steadily; \"of\" names it, if several can",
-           .fallback = "none",
-           .holds = "fault.ramp"});
+  DeclaredKey ramp = add(
+      "ramp", "a table such as { from = \"0%\", to = \"30%\", over = \"10s\" }",
+      {.meaning = "a fraction or a duration of the fault changes steadily; \"of\" names it, if several can",
+       .fallback = "none",
+       .holds = "fault.ramp"});
 };
 
 struct WhenKeys : KeysOfTable {
   WhenKeys() : KeysOfTable("fault.when") {}
 
   TypedKey<std::string> log =
-      add("log", regular_expression(), {"a pattern for the line of a log that starts the fault", ""});
+      add("log", regular_expression(), {"a pattern for the log line that starts the fault", ""});
   TypedKey<Selector> on = add("on", selector_in<Selects::nodes>, {"only the logs of these nodes count", "*"});
   TypedKey<Duration> after =
       add("after", duration(0, "20ms"), {"the fault starts this long after the line", "0s"});
@@ -84,8 +85,8 @@ struct RampKeys : KeysOfTable {
   DeclaredKey of = add("of", "a key of the fault that can ramp, such as \"probability\"",
                        {"the key that changes", "the one that fits \"from\""});
   DeclaredKey from =
-      add("from", "a share or a duration, as that key does", {"its value when the fault starts", ""});
-  DeclaredKey to = add("to", "a share or a duration, as that key does",
+      add("from", "a fraction or a duration, as that key does", {"its value when the fault starts", ""});
+  DeclaredKey to = add("to", "a fraction or a duration, as that key does",
                        {"its value at the end of the ramp, and from then on", ""});
   TypedKey<Duration> over = add("over", duration(1, "10s"), {"how long the change takes", ""});
 };

@@ -41,7 +41,7 @@ struct NodesKeys : KeysOfTable {
                                .may_differ = true});
   TypedKey<std::string> dir =
       add("dir", plain_text("build"),
-          {.meaning = "the folder in which the command starts; \"{dir}\" is that of each server",
+          {.meaning = "the working directory of the command; \"{dir}\" is the data directory of each server",
            .fallback = "the current folder",
            .may_differ = true});
   DeclaredKey env = add("env", "a table of strings, such as { LEVEL = \"debug\" }",
@@ -78,10 +78,9 @@ struct NodesKeys : KeysOfTable {
            "virtual if the program allows it, else real"});
   TypedKey<std::string> logs =
       add("logs", plain_text("logs"), {"the folder that keeps the log of each node", "none"});
-  TypedKey<bool> durable =
-      add("durable", yes_or_no(),
-          {"false: only the versions that clients write after the last kill, stop or restart are judged",
-           "true; for try, only with --crash"});
+  TypedKey<bool> durable = add("durable", yes_or_no(),
+                               {"false: only the writes after the last kill, stop or restart are checked",
+                                "true; for try, only with --crash"});
   TypedKey<bool> build =
       add("build", yes_or_no(), {"whether Docker or Podman builds the services that have \"build\"", "true"});
   TypedKey<std::int64_t> date = add("date", date_of_start(),
@@ -90,7 +89,7 @@ struct NodesKeys : KeysOfTable {
                                      "2026-01-01; for a compose file, \"mounts\""});
   TypedKey<std::int64_t> port =
       add("port", whole_number(1, kHighestPort, 8000),
-          {.meaning = "the program is a server, and takes requests of clients on this port",
+          {.meaning = "the program is a server, and takes client requests on this port",
            .fallback = "none",
            .is_of_servers = true,
            .may_differ = true});
@@ -114,17 +113,18 @@ struct NodesKeys : KeysOfTable {
            .variant = "setup",
            .is_of_servers = true,
            .may_differ = true});
-  DeclaredKey write =
-      add("write", "a table with run, http, send or stdin, such as { run = \"serf event v{version}\" }",
-          {.meaning = "how to give a server a version; with {key}, the server is a map",
-           .fallback = "PUT /gossip; nothing if there is only \"members\"",
-           .holds = "request",
-           .variant = "write",
-           .is_of_servers = true,
-           .may_differ = true});
+  DeclaredKey write = add(
+      "write", "a table with run, http, send or stdin, such as { run = \"serf event v{version}\" }",
+      {.meaning =
+           "how to write to a server; {version} is the number of the write; with {key}, the server is a map",
+       .fallback = "PUT /gossip; nothing if there is only \"members\"",
+       .holds = "request",
+       .variant = "write",
+       .is_of_servers = true,
+       .may_differ = true});
   DeclaredKey erase =
       add("delete", "a table with run, http, send or stdin, such as { http = \"DELETE /keys/{key}\" }",
-          {.meaning = "how to take a key of a map away; \"write\" must have {key}, too",
+          {.meaning = "how to delete a key of a map; \"write\" must have {key}, too",
            .fallback = "none",
            .holds = "request",
            .variant = "delete",
@@ -132,7 +132,7 @@ struct NodesKeys : KeysOfTable {
            .may_differ = true});
   DeclaredKey read =
       add("read", "a table with run, http, send, stdin, log or wire, such as { log = 'event: v(\\d+)' }",
-          {.meaning = "how to see which versions a server has",
+          {.meaning = "how to see which writes a server has",
            .fallback = "GET /versions; nothing if there is only \"members\"",
            .holds = "request",
            .variant = "read",
@@ -141,7 +141,7 @@ struct NodesKeys : KeysOfTable {
   DeclaredKey members = add(
       "members",
       "a table with run, http, send, stdin or log, such as { log = 'join: (\\S+)', gone = 'failed: (\\S+)' }",
-      {.meaning = "how to see which nodes a server believes alive",
+      {.meaning = "how to see which nodes a server marks as alive",
        .fallback = "none",
        .holds = "request",
        .variant = "members",
@@ -167,38 +167,39 @@ struct NodesKeys : KeysOfTable {
        .may_differ = true});
   DeclaredKey headers =
       add("headers", "a table of names and texts of one line, such as { Authorization = \"Bearer 123\" }",
-          {.meaning = "headers for each request of HTTP; a request's own header of that name wins",
+          {.meaning = "headers for each HTTP request; a request's own header of that name wins",
            .fallback = "none",
            .is_of_servers = true,
            .may_differ = true});
   DeclaredKey agree = add(
       "agree",
       "a table with run, http, send or stdin, such as { run = \"serf members\", match = '^(\\S+) .* alive' }",
-      {.meaning = "a text that all servers must give alike in the end",
+      {.meaning = "a request to which all servers must eventually give the same answer",
        .fallback = "none",
        .holds = "request",
        .variant = "agree",
        .is_of_servers = true,
        .may_differ = true});
-  DeclaredKey files =
-      add("files",
-          "a table of texts, such as { \"node.conf\" = \"port {port}\" }; { file = \"node.conf\" } stands "
-          "for the text of that file, and { latin1 = \"…\" } for a text that is not UTF-8",
-          {.meaning = "files that each server finds in its folder or below a private path, with placeholders",
-           .fallback = "none",
-           .is_of_servers = true,
-           .may_differ = true});
+  DeclaredKey files = add(
+      "files",
+      "a table of texts, such as { \"node.conf\" = \"port {port}\" }; { file = \"node.conf\" } stands "
+      "for the text of that file, and { latin1 = \"…\" } for a text that is not UTF-8",
+      {.meaning =
+           "files that each server finds in its data directory or below a private path, with placeholders",
+       .fallback = "none",
+       .is_of_servers = true,
+       .may_differ = true});
   DeclaredKey join =
       add("join", "a table with run, http, send or stdin, such as { run = \"serf join {first}\" }",
-          {.meaning = "how to bring a late, emptied or removed server in. With repeat = true, the operator "
-                      "repeats it after the faults for a server that is still outside",
+          {.meaning = "how to join a late, wiped or removed server to the cluster. With repeat = true, the "
+                      "operator repeats it after the faults for a server that is still outside",
            .fallback = "its setup",
            .holds = "request",
            .variant = "join",
            .is_of_servers = true,
            .may_differ = true});
   DeclaredKey leave = add("leave", "a table with run, http, send or stdin, such as { run = \"serf leave\" }",
-                          {.meaning = "how to ask a server to go",
+                          {.meaning = "how to ask a server to leave",
                            .fallback = "SIGTERM",
                            .holds = "request",
                            .variant = "leave",
@@ -237,15 +238,16 @@ struct NodesKeys : KeysOfTable {
        .is_by_name = true,
        .is_of_servers = true,
        .may_differ = true});
-  DeclaredKey invariants =
-      add("invariants", "a table of requests, such as { slots = { run = \"./check-slots {address}\" } }",
-          {.meaning = "requests that must succeed on each server in the end, or with \"always\" at any time",
-           .fallback = "none",
-           .holds = "request",
-           .variant = "invariants",
-           .is_by_name = true,
-           .is_of_servers = true,
-           .may_differ = true});
+  DeclaredKey invariants = add(
+      "invariants", "a table of requests, such as { slots = { run = \"./check-slots {address}\" } }",
+      {.meaning =
+           "requests that must succeed on each server at the end of the run, or with \"always\" at any time",
+       .fallback = "none",
+       .holds = "request",
+       .variant = "invariants",
+       .is_by_name = true,
+       .is_of_servers = true,
+       .may_differ = true});
   TypedKey<std::string> hostname =
       add("hostname", plain_text("redis-{id+1}"),
           {.meaning = "the name of each server's machine, with placeholders; {hostname} gives it",
@@ -270,22 +272,23 @@ struct NodesKeys : KeysOfTable {
            .fallback = "no",
            .is_of_servers = true,
            .may_differ = true});
-  TypedKey<std::vector<std::string>> private_paths =
-      add("private", one_or_more(private_path()),
-          {.meaning = "paths that each server has for itself; they begin empty, and belong to its folder",
-           .fallback = "none",
-           .is_of_servers = true,
-           .may_differ = true});
+  TypedKey<std::vector<std::string>> private_paths = add(
+      "private", one_or_more(private_path()),
+      {.meaning = "paths that each server has for itself; they begin empty, and belong to its data directory",
+       .fallback = "none",
+       .is_of_servers = true,
+       .may_differ = true});
   TypedKey<Subnet> subnet =
       add("subnet", private_subnet(),
           {.meaning = "the private network from which the machines of servers have their addresses",
            .fallback = "none: 127.0.1.1 and so on",
            .is_of_servers = true});
-  DeclaredKey names =
-      add("names", "a table of selectors, such as { \"gossip.local\" = \"*\" }",
-          {.meaning = "more names; each gives those of its nodes that run, and is missing if none does",
-           .fallback = "none",
-           .is_of_servers = true});
+  DeclaredKey names = add(
+      "names", "a table of selectors, such as { \"gossip.local\" = \"*\" }",
+      {.meaning =
+           "extra DNS names; each resolves to those of its nodes that are up, and does not exist if none is",
+       .fallback = "none",
+       .is_of_servers = true});
   TypedKey<Duration> start_within =
       add("start_within", duration(1, "10s"),
           {"how long a node may take to answer \"init\", or servers to form a cluster",
@@ -294,16 +297,17 @@ struct NodesKeys : KeysOfTable {
                             {"where to find each variable that a text names as <secret:API_TOKEN>: in the "
                              "environment, or in files of variables",
                              "none"});
-  TypedKey<Duration> hangs_after = add("hangs_after", duration(1, "1m"),
-                                       {"the processor time after which a node that does not rest hangs",
-                                        format_duration(plain().programs.hangs_after)});
+  TypedKey<Duration> hangs_after =
+      add("hangs_after", duration(1, "1m"),
+          {"a node counts as hung if it uses this much CPU time without blocking",
+           format_duration(plain().programs.hangs_after)});
   TypedKey<std::vector<std::string>> absent =
       add("absent", one_or_more(absolute_path()),
           {"the paths of files that nodes cannot open, as if they did not exist; that saves time if a server "
            "reads one very often",
            "none"});
   TypedKey<Duration> expires =
-      add("expires", duration(1, "20s"), {"no node needs a version that is older than this", "never"});
+      add("expires", duration(1, "20s"), {"nodes may drop a write that is older than this", "never"});
   TypedKey<Duration> stop_within =
       add("stop_within", duration(0, "1s"),
           {"how long a node may run on after its input has ended or SIGTERM, before it is killed",
@@ -312,8 +316,8 @@ struct NodesKeys : KeysOfTable {
       add("coverage", plain_text("coverage"),
           {"the folder that collects the coverage counters of all runs; nodes then end gracefully", "none"});
   TypedKey<bool> owned = add("owned", yes_or_no(),
-                             {"a version belongs to the node that acknowledged it: in the end, all serve "
-                              "exactly those that their owners serve",
+                             {"a write belongs to the node that acknowledged it: eventually, all nodes must "
+                              "serve exactly the writes that their owners serve",
                               "false"});
   DeclaredKey group = add_table("group", "nodes.group");
 };

@@ -34,13 +34,13 @@ inline ValueType<std::string> json_pointer() {
 
 inline ValueType<std::string> jq_filter() {
   ValueType<std::string> type = any_text("'.members[].name'");
-  type.allowed = "a filter of jq, such as '.members[].name'";
+  type.allowed = "a jq filter, such as '.members[].name'";
   type.read = [text = type.read](const Node& node) -> Reading<std::string> {
     Reading<std::string> filter = text(node);
     const std::string mistake = filter.value ? mistake_in_filter(*filter.value) : "";
     return mistake.empty() ? filter
                            : Reading<std::string>{
-                                 {}, "is no filter of jq " + std::string(release_of_jq()) + ": " + mistake};
+                                 {}, "is not a jq filter " + std::string(release_of_jq()) + ": " + mistake};
   };
   return type;
 }
@@ -53,7 +53,7 @@ struct RequestKeys : KeysOfTable {
       add("run", plain_text("serf members"),
           {"a shell command that runs on the machine of the node; its output is the answer", "none"});
   TypedKey<std::string> http =
-      add("http", request_line(), {"a request of HTTP to the node; its body is the answer", "none"});
+      add("http", request_line(), {"an HTTP request to the node; its body is the answer", "none"});
   TypedKey<std::string> send =
       add("send", any_text(R"("PING\r\n")"), {"a text for a TCP port of the node", "none"});
   TypedKey<std::string> input =
@@ -70,7 +70,8 @@ struct RequestKeys : KeysOfTable {
            .only_in = {"read"}});
   TypedKey<std::string> match = add(
       "match", regular_expression(),
-      {"a pattern for each line of the answer; its group is the version, the name or the text that counts",
+      {"a pattern for each line of the answer; its group is the number of the write, the name or the text "
+       "that counts",
        "the whole line with jq, and for agree and identity; else any number for read, and none for others"});
   DeclaredKey headers =
       add("headers", "a table of names and texts of one line, such as { Authorization = \"Bearer 123\" }",
@@ -79,7 +80,7 @@ struct RequestKeys : KeysOfTable {
       "json", json_pointer(),
       {"\"match\" sees only this part of a JSON answer, with each element as a line", "the whole answer"});
   TypedKey<std::string> jq = add("jq", jq_filter(),
-                                 {"a filter of jq for the answer, or for each line of JSON in a log; the "
+                                 {"a jq filter for the answer, or for each line of JSON in a log; the "
                                   "patterns see each result as a line",
                                   "none"});
   TypedKey<std::string> until =
@@ -101,46 +102,46 @@ struct RequestKeys : KeysOfTable {
                                      .only_in = {"members"}});
   TypedKey<std::string> view =
       add("view", choice({"full", "partial"}),
-          {.meaning = "partial: a node knows only some others, and the views need only connect all",
+          {.meaning = "partial: a node knows only some others, and the views together must connect all nodes",
            .fallback = "full",
            .only_in = {"members"}});
   TypedKey<bool> own =
       add("own", yes_or_no(),
           {.meaning =
-               "false: a node does not show the versions that it acknowledged itself; only without \"every\"",
+               "false: a node does not show the writes that it acknowledged itself; only without \"every\"",
            .fallback = "true",
            .only_in = {"read"}});
   TypedKey<Duration> every =
       add("every", duration(1, "500ms"),
-          {.meaning = "ask again and again; each answer is the whole state",
+          {.meaning = "poll at this interval; each answer is the whole state",
            .fallback = "read and members follow one endless answer; 5s for agree and invariants, but 1s with "
                        "\"always\"; 100ms for an effect, but 500ms with \"run\"",
            .only_in = {"read", "members", "agree", "invariants", "effect"}});
-  TypedKey<bool> always = add("always", yes_or_no(),
-                              {.meaning = "true: it must hold at any time, and not only in the end",
-                               .fallback = "false",
-                               .only_in = {"invariants"}});
+  TypedKey<bool> always =
+      add("always", yes_or_no(),
+          {.meaning = "true: it must hold at any time, and not only at the end of the run",
+           .fallback = "false",
+           .only_in = {"invariants"}});
   TypedKey<std::string> role = add("role", plain_text("replica"),
                                    {.meaning = "the action is only for nodes that have this role",
                                     .fallback = "none",
                                     .only_in = {"actions"}});
-  TypedKey<std::vector<std::string>> except = add(
-      "except", one_or_more(plain_text("kill")),
-      {.meaning = "kinds of fault, or actions; after such a step, an invariant with \"always\" is not judged "
-                  "until the cluster is right again",
-       .fallback = "none",
-       .only_in = {"invariants"}});
+  TypedKey<std::vector<std::string>> except =
+      add("except", one_or_more(plain_text("kill")),
+          {.meaning = "kinds of fault, or actions; after such a step, an invariant with \"always\" is not "
+                      "checked until the cluster has converged again",
+           .fallback = "none",
+           .only_in = {"invariants"}});
   TypedKey<Bound> within = add("within", bound_with({}, nullptr),
                                {.meaning = "an action must succeed in this time, and so must its effect; an "
-                                           "invariant must hold again so long after the faults",
+                                           "invariant must hold again within this time after the faults",
                                 .fallback = "none",
                                 .only_in = {"actions", "remove", "invariants"}});
-  TypedKey<Duration> calm = add(
-      "calm", duration(0, "3s"),
-      {.meaning = "the time of an action is judged only if the cluster has been right for so long, with no "
-                  "other step; needs \"within\"",
-       .fallback = "30s",
-       .only_in = {"actions", "remove"}});
+  TypedKey<Duration> calm = add("calm", duration(0, "3s"),
+                                {.meaning = "the time of an action is checked only if the cluster has been "
+                                            "converged for this long, with no other step; needs \"within\"",
+                                 .fallback = "30s",
+                                 .only_in = {"actions", "remove"}});
   TypedKey<std::string> severity =
       add("severity", choice({"fail", "warn"}),
           {.meaning = "warn: the action or the invariant never fails a run; needs "

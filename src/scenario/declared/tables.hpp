@@ -32,7 +32,7 @@ struct TopKeys : KeysOfTable {
   DeclaredKey extends = add("extends",
                             "the path of a file, relative to this one, such as \"base.toml\"; a compose "
                             "file; or a known server, such as \"serf\"",
-                            {"another scenario, whose keys hold unless this one sets them", "none"});
+                            {"another scenario, whose keys apply unless this one sets them", "none"});
   DeclaredKey services = add("services", "a table such as { grafana = false, web = { member = false } }",
                              {"changes the services of the compose file that this one extends: false leaves "
                               "one out, true takes one of "
@@ -83,7 +83,9 @@ struct LatencyGroupKeys : KeysOfTable {
 
   TypedKey<std::vector<Sides>> between =
       add("between", +[](const KeyContext& context) { return sides(Selects::latencies, *context.members); },
-          {"messages between two sides have the group's latency, both ways; in place of \"nodes\"", "none"});
+          {"messages between two sides have the group's latency, both ways; in place of \"nodes\". Two lists "
+           "of two nodes, such as [[0, 1], [2, 3]], are two pairs, not two sides",
+           "none"});
   TypedKey<Selector> nodes =
       add("nodes", selector_in<Selects::latencies>,
           {"messages among these nodes have the group's latency; required without \"between\"", "none"});
@@ -97,7 +99,8 @@ struct PublishKeys : KeysOfTable {
 
   TypedKey<std::int64_t> versions =
       add("versions", whole_number(1, kMaxVersions, 20),
-          {"how many versions a run publishes",
+          {"how many versions a run publishes; for a program, how many writes. A server with \"members\", "
+           "\"agree\", invariants or an image may have 0",
            fmt::to_string(plain().publish.versions) + "; 0 for a server without \"write\""});
   TypedKey<Duration> interval = add(
       "interval", +[](const KeyContext& context) { return duration(context.known->endless ? 1 : 0, "1s"); },
@@ -130,18 +133,20 @@ struct RunKeys : KeysOfTable {
 
   TypedKey<Duration> length =
       add("length", duration(1, "5m"),
-          {"for servers: faults act at least this long, even if the last version is written earlier",
+          {"for servers: faults act at least this long, even if the last write comes earlier",
            "1m with \"members\", else none"});
   TypedKey<Duration> warmup =
       add("warmup", duration(0, "5s"),
           {"faults without \"at\" start after this time", format_duration(plain().run.warmup)});
   TypedKey<Duration> settle =
       add("settle", duration(0, "10s"),
-          {"faults without \"for\" or \"until\" end this long before publishing ends; 0s: they last",
+          {"faults without \"for\" or \"until\" end this long before publishing ends; 0s: they do not end",
            format_duration(plain().run.settle)});
   TypedKey<std::int64_t> repeat =
       add("repeat", whole_number(1, 1'000'000, 20),
-          {"`hearsay run` makes this many runs, with seed, seed + 1, …, unless it has --repeat", "none"});
+          {"`hearsay run` makes this many runs, with seed, seed + 1, …, unless it has --repeat or --stop-at. "
+           "The scenario that --keep saves makes only one run",
+           "none"});
   TypedKey<std::int64_t> exact_seed =
       add("exact_seed", whole_number(0, kNoBound, 7),
           {"with this seed, each range in \"at\", \"for\" and \"until\" gives its lowest value", "none"});
@@ -160,14 +165,14 @@ struct ClientsKeys : KeysOfTable {
            "one for each node"});
   TypedKey<std::int64_t> reads = add("reads", whole_number(0, 1'000'000, 100),
                                      {"how often the clients of a Maelstrom program read among the writes",
-                                      "once for each version, at most 1000"});
+                                      "once for each write, at most 1000"});
   TypedKey<Duration> quiet =
       add("quiet", duration(0, "10s"),
-          {"the time without faults and clients before the last read",
+          {"the recovery period: the time without faults and writes before the last read",
            "10s, and twice the deadline if that is not enough; up to 3m for servers, and 90s in try"});
   TypedKey<Duration> recheck = add("recheck", duration(kMillisecond, "500ms"),
-                                   {"how soon Hearsay asks servers again while it waits for them; a round "
-                                    "ends once they have been right for so long",
+                                   {"how often Hearsay polls servers while it waits for them; a round ends "
+                                    "once they have been converged for this long",
                                     "by \"every\"; a round needs 3s"});
   TypedKey<Duration> watch =
       add("watch", duration(0, "30s"),
@@ -190,7 +195,7 @@ struct ClientsKeys : KeysOfTable {
            "small, but distinct in the timed run"});
   TypedKey<std::int64_t> budget =
       add("budget", whole_number(1, 1'000'000'000'000, 100'000),
-          {"cut a run short after so many steps: a node wakes, or writes a line or 1000 bytes", "none"});
+          {"stop a run after this many steps: a node wakes, or writes a line or 1000 bytes", "none"});
 };
 
 /// The protocols declare the other keys.
@@ -215,17 +220,18 @@ struct ExpectKeys : KeysOfTable {
   TypedKey<Text> that = add("that", placed_text("commit_rate >= 99%"),
                             {"what must hold; required without \"after_heal\" or \"absent\"", "none"});
   DeclaredKey during = add("during", "the name of a fault, or \"warmup\" or \"settle\" if [run] sets them",
-                           {"judge only the versions and messages of this phase", "the whole run"});
+                           {"check only the versions and messages of this phase", "the whole run"});
   TypedKey<Duration> after_heal =
       add("after_heal", duration(0, "10s"),
-          {"the cluster must recover within this time after the faults heal; in place of \"that\"", "none"});
+          {"the cluster must recover within this time after the faults end; in place of \"that\"", "none"});
   TypedKey<std::string> absent =
       add("absent", plain_text("never-merges: while it ran"),
           {"no failure and no warning may have this signature; in place of \"that\". The scenario is then a "
            "regression test, which accepts other [[known]] failures",
            "none"});
-  TypedKey<std::string> severity = add("severity", choice({"fail", "warn"}),
-                                       {"fail: a miss fails the run; warn: a miss is only shown", "fail"});
+  TypedKey<std::string> severity =
+      add("severity", choice({"fail", "warn"}),
+          {"fail: the run fails if this does not hold; warn: it only warns", "fail"});
   DeclaredKey confidence = add("confidence", "", {.is_retired = true});
   DeclaredKey indifference = add("indifference", "", {.is_retired = true});
 };
@@ -238,16 +244,17 @@ struct SearchKeys : KeysOfTable {
           {"kinds of fault that try leaves out", "none"});
   TypedKey<std::int64_t> destroys =
       add("destroys", whole_number(0, kMaxNodes, 1),
-          {"the most nodes that die for good, or are emptied, in one run of try", "fewer than half"});
+          {"the most nodes that die permanently, or are wiped, in one run of try", "fewer than half"});
 };
 
 struct KnownKeys : KeysOfTable {
   KnownKeys() : KeysOfTable("known", true) {}
 
-  TypedKey<std::string> signature = add("signature", plain_text("never-merges: while it ran"),
-                                        {"the failure that try accepts, as it prints it", ""});
+  TypedKey<std::string> signature =
+      add("signature", plain_text("never-merges: while it ran"),
+          {"the signature of a failure that try accepts, as try prints it", ""});
   TypedKey<std::string> why = add("why", plain_text("https://example.org/issues/12"),
-                                  {"the reason, such as the address of a report", ""});
+                                  {"the reason, such as the URL of a bug report", ""});
 };
 
 }  // namespace hearsay::scenario
