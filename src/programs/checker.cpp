@@ -84,7 +84,7 @@ std::optional<measure::Finding> ask_checker(const scenario::Programs& programs,
   constexpr std::size_t kMostOfReason = 1'000;
   if (!history.is_whole())
     throw CannotRun(fmt::format(
-        "\"check\" in [nodes] cannot judge a history of more than {} MiB; write fewer versions, or log less",
+        "\"check\" in [nodes] cannot check a history of more than {} MiB; make fewer writes, or log less",
         history::JsonLines::kMostBytes >> 20));
   const host::Folder folder;
   const std::string input = folder.path() + "/history.jsonl";

@@ -252,8 +252,9 @@ void Control::go_down(NodeId node, const Departure& departure, bool has_exited) 
                        .moves = way.moves,
                        .comes_back = way.comes_back};
   if (way.how == How::kill) {
-    cluster_.log(node).remark(cluster_.now(), way.wipe ? "(a fault kills the server, and wipes its folder)"
-                                                       : "(a fault kills the server)");
+    cluster_.log(node).remark(cluster_.now(), way.wipe
+                                                  ? "(a fault kills the server, and wipes its data directory)"
+                                                  : "(a fault kills the server)");
   } else if (way.how == How::stop) {
     change.way = NodeChange::Way::stop;
     change.is_overdue = !has_exited && history_.lives().of(node).is_leaving && !departure.is_hindered;
@@ -264,7 +265,7 @@ void Control::go_down(NodeId node, const Departure& departure, bool has_exited) 
     change.lost = way.wipe ? "" : lost;
     change.words = "loses power" + (change.lost.empty() ? "" : ", and with it " + lost);
   }
-  if (way.wipe && !change.words.empty()) change.words += ", and its folder is wiped";
+  if (way.wipe && !change.words.empty()) change.words += ", and its data is wiped";
   history_.add(change);
   cluster_.kill(node, way.wipe);
 }

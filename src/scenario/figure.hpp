@@ -32,8 +32,9 @@ struct Figure {
   /// What the story of a finding follows.
   enum class Story : std::uint8_t { version, moment, members, usage };
 
-  std::string_view name;     ///< in expectations. Stores keep it, so it never changes
-  std::string_view meaning;  ///< one line for the reference. Empty: it only serves another figure
+  std::string_view name;        ///< in expectations. Stores keep it, so it never changes
+  std::string_view meaning;     ///< one line for the reference. Empty: it only serves another figure
+  std::string_view plain = {};  ///< The plain name that people see beside the key
   Unit unit = Unit::count;
   Total total = Total::sum;
   Zero zero = Zero::always;

@@ -45,7 +45,7 @@ TEST(Assertions, OnlyAHitCounts) {
                          R"("message": "b", "condition": true)", place + R"("hit": false)"})
                   .findings.empty());
   EXPECT_THAT(mistakes_in(asserting({place + R"("hit": true)"})).at(0).text,
-              HasSubstr("reached what must be unreachable"));
+              HasSubstr("reached code marked unreachable"));
 }
 
 TEST(Assertions, OneThatShouldHoldSomeTimeNeverFails) {

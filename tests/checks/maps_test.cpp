@@ -47,7 +47,7 @@ TEST_F(WrittenMap, ADeletedKeyMustNotComeBack) {
   run_.read(5 * kSecond, 1, {});
   run_.read_all(9 * kSecond, {first});
   EXPECT_EQ(mistakes_in(run_.end()).at(0).text,
-            "a deleted key comes back: in the end, key 1 is 1 on all nodes. Node 0 wrote 1 at 1s. Node 1 "
+            "a deleted key comes back: at the end, key 1 is 1 on all nodes. Node 0 wrote 1 at 1s. Node 1 "
             "served that at 2s, and deleted the key at 4s. Node 2 kept 1, and node 1 served it again at 9s");
 }
 
@@ -104,7 +104,7 @@ TEST_F(WrittenMap, NodesMustChooseTheSameOfTwoWrites) {
   run_.read_all(9 * kSecond, {one});
   run_.read(9 * kSecond, 1, {other});
   EXPECT_EQ(mistakes_in(run_.end()).at(0).text,
-            "nodes differ in key 1 in the end: nodes 0 and 2 serve 1; node 1 serves 2. Of its writes, node 0 "
+            "nodes differ in key 1 at the end: nodes 0 and 2 serve 1; node 1 serves 2. Of its writes, node 0 "
             "wrote 1 at 1s; node 1 wrote 2 at 1s");
 }
 
@@ -132,7 +132,7 @@ TEST(Agreement, NamesWhatDiffersAndForgetsDeadNodes) {
     ASSERT_EQ(found.size(), dies ? 0U : 1U);
     for (const measure::Finding& finding : found)
       EXPECT_EQ(finding.text,
-                "nodes do not agree in the end: node 1 lacks \"blue\"; only node 1 gives \"pink\"");
+                "nodes do not agree at the end: node 1 lacks \"blue\"; only node 1 gives \"pink\"");
   }
 }
 

@@ -51,7 +51,7 @@ TEST(Counters, NameTheAddsIfDeltasAreDistinct) {
   ASSERT_EQ(found.findings_of("missing").size(), 2U);
   EXPECT_EQ(found.findings_of("missing")[1].version, 5);
   EXPECT_THAT(found.findings_of("missing")[1].text,
-              AllOf(HasSubstr("45 in the end, instead of 63: 18 too little"), HasSubstr("adds of 2 at node"),
+              AllOf(HasSubstr("45 at the end, instead of 63: 18 too little"), HasSubstr("adds of 2 at node"),
                     HasSubstr(", 16 at node")));
 }
 

@@ -123,7 +123,7 @@ TEST(Sets, NameNoCauseInMessagesThatTheyCannotRead) {
   run.cluster.send(0, 1, {{"bitmap", "1"}}, 1);
   const measure::Finding finding = run.finding();
   EXPECT_EQ(finding.flaw.kind, "not-reached");
-  EXPECT_THAT(finding.text, HasSubstr("\"loss\" took 1 message of node 0 at 20ms"));
+  EXPECT_THAT(finding.text, HasSubstr("\"loss\" dropped 1 message of node 0 at 20ms"));
 }
 
 TEST(Sets, TakeNoSequenceNumberForAValue) {

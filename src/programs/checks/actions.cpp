@@ -35,7 +35,7 @@ class Actions final : public Check {
  public:
   explicit Actions(const Context& context) : context_(context) {
     for (const std::string& name : timed_actions_in(context.scenario, kWarns))
-      bounds_.miss(bound_of_action(name), "no node was told " + shown(name));
+      bounds_.miss(bound_of_action(name), "no node ran the action " + shown(name));
   }
 
   void observe(const history::Record& record) override {
@@ -46,7 +46,7 @@ class Actions final : public Check {
         scenario::server_of(context_.scenario.programs, action->node).actions.find(action->name)->second;
     if (ask.only_warns != kWarns) return;
     const std::string told =
-        fmt::format("node {} was told {} at {}", action->node, shown(action->name), shown_time(action->at));
+        fmt::format("node {} ran {} at {}", action->node, shown(action->name), shown_time(action->at));
     const std::string bound = bound_of_action(action->name);
     if (action->is == Is::not_judged)
       bounds_.miss(bound, fmt::format("{}, but {}", told, action->why));
@@ -63,7 +63,7 @@ class Actions final : public Check {
       context_.found.add(
           action->overlaps ? kWarning : kFigure,
           {.text = fmt::format("{}, {}, and {} within {}: {}", told,
-                               action->overlaps ? "beside another action" : "while no fault acted",
+                               action->overlaps ? "during another action" : "while no fault acted",
                                is_late ? "did not succeed" : "its effect did not show",
                                format_duration(ask.within), action->why),
            .flaw = {action->overlaps ? kLateOverlap : "late-action",
@@ -95,6 +95,7 @@ Kind actions() {
               {{.name = kLateActions,
                 .meaning =
                     "actions that did not succeed or take effect \"within\" their time, once for each node",
+                .plain = "actions finish in time",
                 .gravity = 1,
                 .title = "An action on node {node} is late"}},
           .applies = has_bounds<false>,
@@ -106,7 +107,7 @@ Kind actions() {
 Kind warning_actions() {
   return {.name = "actions that warn",
           .figures = {wished(kSlowActions, "the same for actions with severity = \"warn\"",
-                             "An action on node {node} is slow")},
+                             "no action is slow", "An action on node {node} is slow")},
           .applies = has_bounds<true>,
           .make = make<Actions<true>>};
 }

@@ -47,6 +47,7 @@ class TrafficAfterLoad final : public Check {
 Figure figure_after_load(std::string_view name, std::string_view meaning, std::string_view label) {
   return {.name = name,
           .meaning = meaning,
+          .plain = label,
           .total = Figure::Total::mean,
           .zero = Figure::Zero::never,
           .label = label,
@@ -58,15 +59,16 @@ Figure figure_after_load(std::string_view name, std::string_view meaning, std::s
 }  // namespace
 
 Kind after_load() {
-  return {.name = "after_load",
-          .figures = {figure_after_load(kPacketsAfterLoad,
-                                        "the packets that servers send in the first 30 s of the quiet time",
-                                        "packets after load"),
-                      figure_after_load(kBytesAfterLoad, "the bytes of these packets, without headers",
-                                        "bytes after load")},
-          .applies = scenario::never_rests,
-          .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
-          .make = make<TrafficAfterLoad>};
+  return {
+      .name = "after_load",
+      .figures = {figure_after_load(kPacketsAfterLoad,
+                                    "the packets that servers send in the first 30 s of the recovery period",
+                                    "packets after load"),
+                  figure_after_load(kBytesAfterLoad, "the bytes of these packets, without headers",
+                                    "bytes after load")},
+      .applies = scenario::never_rests,
+      .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
+      .make = make<TrafficAfterLoad>};
 }
 
 }  // namespace hearsay::checks

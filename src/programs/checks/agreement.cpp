@@ -138,8 +138,8 @@ class Circle {
     }
     if (givers.size() > parts.size())
       parts.push_back(fmt::format("they differ in {} more", givers.size() - parts.size()));
-    return {.text = fmt::format("nodes do not agree in the end: {}", fmt::join(parts, "; ")),
-            .flaw = {"disagrees", "all nodes should give the same answer to \"agree\" in the end"},
+    return {.text = fmt::format("nodes do not agree at the end: {}", fmt::join(parts, "; ")),
+            .flaw = {"disagrees", "all nodes should eventually give the same answer to \"agree\""},
             .node = odd,
             .at = history_.phase().at,
             .scope = {{measure::Symptom::lack}, sides(givers)},
@@ -200,7 +200,9 @@ class Agreement final : public Check {
 Kind agreement() {
   return {.name = "agreement",
           .figures = {{.name = kDisagreements,
-                       .meaning = "1 if nodes that are up give different answers to \"agree\" in the end",
+                       .meaning =
+                           "1 if nodes that are up give different answers to \"agree\" at the end of the run",
+                       .plain = "all nodes give the same answer",
                        .may_mend = true,
                        .title = "Nodes do not agree",
                        .is_symptom = true,
@@ -209,7 +211,7 @@ Kind agreement() {
               [](const scenario::Scenario& scenario) {
                 return scenario.programs.server && scenario.programs.server->agree;
               },
-          .needs = "nobody asks the nodes; this needs a server with \"agree\" in [nodes]",
+          .needs = "this needs a server with \"agree\" in [nodes]",
           .make = make<Agreement>,
           .subject = "agreement",
           .request = "agree"};

@@ -45,7 +45,7 @@ class Answers final : public Check {
     add_unanswered(true, of_writes, found);
     add_unanswered(false, kWarning, found);
     if (has_none && !refusal_.empty() && is_first())
-      found.add(of_writes, {.text = "no node accepted any version: " + refusal_, .flaw = kWritesRefused});
+      found.add(of_writes, {.text = "no node accepted any write: " + refusal_, .flaw = kWritesRefused});
     for (const auto& [node, error] : last_errors_)
       if (!error.empty() && history_.is_up(node) && history_.holdings().holder(node).blind_until == kNever)
         found.add(kCrashes, {.text = fmt::format("node {} answered the last read, again and again, with {}",

@@ -102,7 +102,7 @@ class Assertions final : public Check {
       return found == object.end() ? Json() : *found;
     };
     std::string text = fmt::format(
-        "node {} {} {} {}", line.node, is_place ? "reached what must be unreachable" : "broke the assertion",
+        "node {} {} {} {}", line.node, is_place ? "reached code marked unreachable" : "broke the assertion",
         shown(message), history_.has_begun() ? "at " + shown_time(line.at) : "while it started");
     const Json place = field(assertion, "location");
     if (const Json file = field(place, "file"); file.is_string()) {
@@ -136,15 +136,18 @@ class Assertions final : public Check {
 }  // namespace
 
 Kind assertions() {
-  return {.name = "assertions",
-          .figures = {{.name = kViolations,
-                       .meaning = "assertions of the program that were false, or unreachable and reached",
-                       .gravity = 10,
-                       .title = "Node {node} breaks an assertion",
-                       .is_optional = true}},
-          .applies = [](const scenario::Scenario&) { return true; },
-          .make = make<Assertions>,
-          .subject = "assertions"};
+  return {
+      .name = "assertions",
+      .figures = {{.name = kViolations,
+                   .meaning =
+                       "failed assertions of the program, including \"unreachable\" ones that were reached",
+                   .plain = "no assertion fails",
+                   .gravity = 10,
+                   .title = "Node {node} fails an assertion",
+                   .is_optional = true}},
+      .applies = [](const scenario::Scenario&) { return true; },
+      .make = make<Assertions>,
+      .subject = "assertions"};
 }
 
 }  // namespace hearsay::checks

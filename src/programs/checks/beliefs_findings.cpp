@@ -81,17 +81,16 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
                                                : fmt::format(". So {} {}", nodes.size() == 2 ? "does" : "do",
                                                              shown_count(nodes.size() - 1, "other node"));
   if (const Tick killed = nodes_[about].killed; !nodes_[about].runs)
-    return {
-        .text = fmt::format("a dead node is {}: {}, and {} later node {} still believes it alive{}",
-                            pair(node, about).returns.empty() ? "never seen dead" : "believed alive again",
-                            kill_of(about, outages, blamed), shown_time(end - killed), node, others),
-        .flaw = pair(node, about).returns.empty() ? kNeverSeenDead : kComesBack,
-        .node = node,
-        .at = killed,
-        .blamed = blamed};
+    return {.text = fmt::format("a dead node is {}: {}, and {} later node {} still marks it as alive{}",
+                                pair(node, about).returns.empty() ? "never detected" : "marked alive again",
+                                kill_of(about, outages, blamed), shown_time(end - killed), node, others),
+            .flaw = pair(node, about).returns.empty() ? kNeverSeenDead : kComesBack,
+            .node = node,
+            .at = killed,
+            .blamed = blamed};
   if (are_partial_) {
     std::string text =
-        fmt::format("the views fall apart: at {}, no chain of views connects node {} with node {}",
+        fmt::format("the views are split: at {}, no chain of views connects node {} with node {}",
                     shown_time(end), about, node);
     if (const history::Outages::Absence* absence = outages.absence(about, 0, true))
       text += ". Before that, " + outages.text_of(*absence, fmt::format("node {}", about), blamed);
@@ -125,16 +124,16 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
                                                   : "a live node is believed dead, and stays so: ";
   if (between.lacks_new_life)
     text +=
-        fmt::format("at {} node {} still does not know the new life of node {}{}", shown_time(end), node,
-                    about, nodes.size() == 1 ? "" : ", like " + shown_count(nodes.size() - 1, "other node"));
+        fmt::format("at {} node {} still does not know the restarted node {}{}", shown_time(end), node, about,
+                    nodes.size() == 1 ? "" : ", like " + shown_count(nodes.size() - 1, "other node"));
   else if (between.declared != kNever)
-    text += fmt::format("node {} declared node {} dead at {}, and still believes that at {}{}", node, about,
+    text += fmt::format("node {} declared node {} dead at {}, and still marks it dead at {}{}", node, about,
                         shown_time(declared), shown_time(end), others);
   else if (declared == kLongAgo)
     text += fmt::format("at {} node {} still does not know node {}{}", shown_time(end), node, about,
                         nodes.size() == 1 ? "" : ", like " + shown_count(nodes.size() - 1, "other node"));
   else
-    text += fmt::format("node {} is back since {}, and at {} it still believes node {} dead{}", node,
+    text += fmt::format("node {} came back at {}, and at {} it still marks node {} as dead{}", node,
                         shown_time(declared), shown_time(end), about, others);
   const std::string observed = text;
   const Tick shortly_before = declared - kGrace;
@@ -158,7 +157,7 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
             : fmt::format(". No packet has passed between the two since {}", shown_time(between.passed));
   measure::Flaw flaw = talks ? kStaysDead : kNeverMerges;
   if (talks && between.lacks_new_life)
-    flaw.should = "a node should accept the new life of a peer that has restarted";
+    flaw.should = "a node should accept the new incarnation of a restarted peer";
   else if (between.declared == kNever)
     flaw.should = "a node that starts should introduce itself until it and its peers know each other";
   return {.text = text + packets,
@@ -182,7 +181,7 @@ std::optional<measure::Finding> Beliefs::returns_of(NodeId about, Tick since, st
                                                shown_time(times.front()), shown_time(times.back()));
     std::set<Fate> blamed;
     return measure::Finding{
-        .text = fmt::format("a dead node comes back: {}. Node {} saw that, but believed it alive again {}",
+        .text = fmt::format("a dead node comes back: {}. Node {} saw that, but marked it alive again {}",
                             kill_of(about, outages, blamed), node, when),
         .flaw = kComesBack,
         .node = node,
@@ -221,7 +220,7 @@ void Beliefs::add_cases(const Waits& waits, const history::Outages& outages, mea
   if (const std::optional<Case>& wait = waits.merge) {
     std::string text = fmt::format("{} at {}, and ", wait->cause, shown_time(wait->from));
     if (wait->until == kNever)
-      text += "the nodes never all saw each other again";
+      text += "membership never converged";
     else if (wait->node == kInitiator)
       text += fmt::format("the wait ended at {}", shown_time(wait->until));
     else
@@ -246,9 +245,9 @@ void Beliefs::add_deaths(const history::Outages& outages, measure::Programs& fou
         outages.losses(death->about, history::Outages::Way::from, death->from - kGrace, blamed, death->from);
     found.add(
         kFalseDeaths,
-        {.text = fmt::format(
-             "first node {} declared node {} dead at {}, though that was up and reachable{}{}", death->node,
-             death->about, shown_time(death->from), losses.empty() ? "" : ". Before that, ", losses),
+        {.text = fmt::format("first node {} declared node {} dead at {}, though it was up and reachable{}{}",
+                             death->node, death->about, shown_time(death->from),
+                             losses.empty() ? "" : ". Before that, ", losses),
          .flaw = {std::string(kFalseDeaths)},
          .node = death->about,
          .at = death->from,
@@ -256,7 +255,7 @@ void Beliefs::add_deaths(const history::Outages& outages, measure::Programs& fou
   }
   if (const std::optional<Case>& death = death_after_step_)
     found.add(kWarning, {.text = fmt::format("a wall clock jumped at {}, and at {} node {} declared node {} "
-                                             "dead, though that was up and reachable",
+                                             "dead, though it was up and reachable",
                                              shown_time(death->from), shown_time(death->until), death->node,
                                              death->about),
                          .flaw = kWallClock,
@@ -310,7 +309,7 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
   found.measure(kReturns).add(returns_);
   if (!could_return_ && returns_ == 0)
     found.inapplicable.emplace(
-        kReturns, are_partial_ ? "the views are partial" : "no node was seen dead while it was down");
+        kReturns, are_partial_ ? "the views are partial" : "no node was marked dead while it was down");
 
   if (waits.join) found.measure(kJoining) = waits.joins;
   add_cases(waits, outages, found);

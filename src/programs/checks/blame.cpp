@@ -35,12 +35,12 @@ measure::Finding Blame::why_gone(Slot slot) const {
   const Holdings::Write& write = holdings_.write(slot);
   Seen seen = what_was_seen(slot, write.node);
   if (holdings_.trail(slot, write.node).lacked != kNever && has_spread(slot) && !expires_)
-    seen.text += ". If versions expire by design, \"expires\" in [nodes] can say when";
+    seen.text += ". If writes expire by design, set \"expires\" in [nodes]";
   if (may_be_owned(slot))
     seen.text +=
-        ". The others dropped it after that. If a version ends with the node that took it, write owned = "
-        "true in [nodes]";
-  return finding(fmt::format("node {} acknowledged {} at {}, and in the end no node has it: {}", write.node,
+        ". The others dropped it after that. If a write ends with the node that took it, set owned = true in "
+        "[nodes]";
+  return finding(fmt::format("node {} acknowledged {} at {}, and at the end no node has it: {}", write.node,
                              name_of(slot), shown_time(write.acknowledged), seen.text),
                  seen, slot, write.node);
 }
@@ -48,7 +48,7 @@ measure::Finding Blame::why_gone(Slot slot) const {
 measure::Finding Blame::why_missing(Slot slot, const std::vector<NodeId>& lacking) const {
   const NodeId node = first_to_lack(slot, lacking);
   const Seen seen = what_was_seen(slot, node);
-  std::string text = fmt::format("node {} lacks {} in the end: {}", node, name_of(slot), seen.text);
+  std::string text = fmt::format("node {} lacks {} at the end: {}", node, name_of(slot), seen.text);
   if (lacking.size() == 2) text += ". Another node lacks it, too";
   if (lacking.size() > 2) text += fmt::format(". {} other nodes lack it, too", lacking.size() - 1);
   return finding(text, seen, slot, node);
@@ -126,7 +126,7 @@ Blame::Seen Blame::forgotten(Slot slot, NodeId node) const {
     seen.text += ", and is still down";
     seen.flaw = kNotReached;
   } else if (holdings_.holder(node).wiped) {
-    seen.text += ", and its folder was wiped";
+    seen.text += ", and its data was wiped";
   } else if (forgets_all_) {
     seen.text += ": it forgets everything when it restarts";
     seen.flaw = kForgetsAll;

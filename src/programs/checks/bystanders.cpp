@@ -78,7 +78,7 @@ Kind bystanders() {
   Figure figure = wished(
       kBystanders,
       "1 if healthy nodes declare each other dead while another one reaches only a part of the cluster",
-      "Node {node} is healthy, and is declared dead");
+      "no healthy node is marked dead", "Node {node} is healthy, and is declared dead");
   figure.story = Figure::Story::members;
   return {.name = "bystanders",
           .figures = {figure},

@@ -44,7 +44,7 @@ class Changes final : public Check {
     if (!history.excuses().has(Cause::damage))
       found.inapplicable.emplace(kDamaged, "no damaged datagram arrived");
     if (!history.excuses().has(Cause::outsider) && !history.excuses().has(Cause::failed_join))
-      found.inapplicable.emplace(kOutsiders, "no node had a reason to stay outside");
+      found.inapplicable.emplace(kOutsiders, "no node had to rejoin");
     if (!has_lost_power_) found.inapplicable.emplace(kUnsynced, "no node came back from a loss of power");
     bool has_newcomer = false;
     for (NodeId node = 0; node < history.nodes(); ++node)
@@ -80,19 +80,19 @@ Kind changes() {
   };
   return {
       .name = "changes",
-      .figures =
-          {wished(kOverdue, "nodes that were asked to leave, and outlasted the grace",
-                  "Node {node} does not leave", kNoChange),
-           mends(wished(kBehind,
-                        "new or emptied nodes that never exchange the versions from before they were members",
-                        "Node {node} lacks older versions")),
-           mends(wished(kOutsiders,
-                        "what goes wrong since a node stays outside after a new address or an empty folder",
-                        "A node stays outside")),
-           mends(wished(kUnsynced, "versions and starts that only a loss of power takes",
-                        "A loss of power takes too much")),
-           mends(wished(kDamaged, "what goes wrong after a damaged datagram has arrived",
-                        "A damaged datagram does harm"))},
+      .figures = {wished(kOverdue, "nodes that were asked to leave, and still ran after the grace period",
+                         "nodes shut down in time", "Node {node} does not leave", kNoChange),
+                  mends(wished(kBehind,
+                               "new or wiped nodes that never exchange the writes from before they joined",
+                               "new nodes get older writes", "Node {node} lacks older writes")),
+                  mends(wished(kOutsiders,
+                               "failures because a node does not rejoin after it gets a new address or an "
+                               "empty data directory",
+                               "moved or wiped nodes rejoin", "A node does not rejoin")),
+                  mends(wished(kUnsynced, "lost writes and failed starts that only a power loss causes",
+                               "data survives a power loss", "A power loss destroys needed data")),
+                  mends(wished(kDamaged, "failures after a node received a corrupt datagram",
+                               "corrupt packets do no harm", "A node accepts a corrupt datagram"))},
       .applies = changes_cluster,
       .make = make<Changes>};
 }

@@ -72,9 +72,14 @@ struct Kind {
 };
 
 /// A figure that counts findings which only warn.
-inline Figure wished(std::string_view name, std::string_view meaning, std::string_view title,
-                     std::string_view none = {}) {
-  return {.name = name, .meaning = meaning, .zero = Figure::Zero::wished, .title = title, .none = none};
+inline Figure wished(std::string_view name, std::string_view meaning, std::string_view plain,
+                     std::string_view title, std::string_view none = {}) {
+  return {.name = name,
+          .meaning = meaning,
+          .plain = plain,
+          .zero = Figure::Zero::wished,
+          .title = title,
+          .none = none};
 }
 
 /// The same figure, whose findings are about what nodes send or use over time.

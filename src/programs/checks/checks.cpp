@@ -145,7 +145,7 @@ bool Checks::needs_full_ending(measure::Memory& memory) const {
 void Checks::keep_open_failures() {
   for (Ruling& failure : open().failures) {
     failure.finding.text +=
-        fmt::format(". That was so when a round ended, at {}", shown_time(history_.phase().at));
+        fmt::format(". This was seen when a round ended, at {}", shown_time(history_.phase().at));
     kept_.push_back(std::move(failure.finding));
   }
 }
@@ -181,7 +181,7 @@ void Checks::finish(const std::string& why_broken_off) {
   for (const Entry& entry : all_) {
     if (!has_concluded_) judge_nothing(*entry.kind, why_broken_off);
     if (entry.check->is_in_doubt())
-      judge_nothing(*entry.kind, why_broken_off.empty() ? "this run was not held against one without faults"
+      judge_nothing(*entry.kind, why_broken_off.empty() ? "this run was not compared with one without faults"
                                                         : why_broken_off);
     if (!is_blinded(*entry.kind, found_)) entry.check->finish(found_);
     drop_blind_times(*entry.kind);

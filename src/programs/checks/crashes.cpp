@@ -163,15 +163,16 @@ void name_by_stack(measure::Finding& crash) {
 }
 
 Kind crashes() {
-  return {
-      .name = "crashes",
-      .figures = {{.name = kCrashes,
-                   .meaning = "nodes that ended, hung, did not answer in the end, or broke their protocol",
-                   .gravity = 9,
-                   .title = "Node {node} fails"}},
-      .applies = [](const scenario::Scenario&) { return true; },
-      .make = make<Crashes>,
-      .subject = "crashes"};
+  return {.name = "crashes",
+          .figures = {{.name = kCrashes,
+                       .meaning = "nodes that crashed, exited, hung, did not answer at the end of the run, "
+                                  "or violated their protocol",
+                       .plain = "no node crashed or hung",
+                       .gravity = 9,
+                       .title = "Node {node} fails"}},
+          .applies = [](const scenario::Scenario&) { return true; },
+          .make = make<Crashes>,
+          .subject = "crashes"};
 }
 
 }  // namespace hearsay::checks

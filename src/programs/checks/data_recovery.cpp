@@ -45,13 +45,13 @@ class DataRecovery final : public Check {
     if (calm_since() == kNever)
       return found.cannot_judge(kDataRecovery, history_.disturbances().why_never_calm());
     if (holdings_.acknowledged() == 0 || holdings_.write(0).asked >= calm_since())
-      return found.cannot_judge(kDataRecovery, "no node acknowledged a version before the faults ended");
+      return found.cannot_judge(kDataRecovery, "no node acknowledged a write before the faults ended");
     const bool stays_wrong = std::ranges::any_of(found.findings, [](const measure::Finding& each) {
       return each.figure == kGone || each.figure == kMissing || each.figure == kOrphans ||
              each.figure == kDiverged || each.figure == kUndone;
     });
     if (std::ranges::any_of(found.findings, [this](const auto& each) { return is_lasting_relapse(each); }))
-      found.cannot_judge(kSlowData, "some data is still wrong in the end");
+      found.cannot_judge(kSlowData, "some data is still wrong at the end");
     found.measure(kDataRecovery).add(stays_wrong ? kNever : longest_recovery());
   }
 
@@ -179,7 +179,7 @@ class DataRecovery final : public Check {
         "faults ended at {}{}",
         sample.node, slot + 1, shown_time(lacked), shown_time(sample.at), shown_time(calm_since()),
         scenario::has_members(scenario_) && has_full_views()
-            ? ", and the members needed " + shown_time(of_members)
+            ? ", and membership took " + shown_time(of_members)
             : "");
   }
 
@@ -224,29 +224,31 @@ class DataRecovery final : public Check {
 }  // namespace
 
 Kind data_recovery() {
-  constexpr std::string_view kNone = "this needs a server with versions, and faults";
+  constexpr std::string_view kNone = "this needs a server with writes, and faults";
   Figure slow = wished(kSlowData,
-                       "1 for a version that was gone far longer than the members needed, 1 for a deleted "
-                       "one that was back for a while, and 1 for new writes that arrive slowly",
-                       "The data of node {node} recovers slowly", kNone);
+                       "1 for a write that was missing far longer than membership took to converge, 1 for a "
+                       "deleted one that came back for a while, and 1 for new writes that arrive slowly",
+                       "data recovers promptly", "The data of node {node} recovers slowly", kNone);
   slow.is_optional = true;
-  return {.name = "data recovery",
-          .figures = {{.name = kDataRecovery,
-                       .meaning =
-                           "the time from the end of the last fault until the reads of all nodes are right",
-                       .unit = Figure::Unit::time,
-                       .total = Figure::Total::greatest,
-                       .zero = Figure::Zero::never,
-                       .in_row = "data is right",
-                       .none = kNone},
-                      slow},
-          .applies =
-              [](const scenario::Scenario& scenario) {
-                return scenario.programs.server && scenario.publish.versions > 0 && !scenario.faults.empty();
-              },
-          .make = make<DataRecovery>,
-          .subject = "data that recovers slowly",
-          .request = "read"};
+  return {
+      .name = "data recovery",
+      .figures = {{.name = kDataRecovery,
+                   .meaning =
+                       "the time from the end of the last fault until the data of all nodes has converged",
+                   .plain = "data convergence time",
+                   .unit = Figure::Unit::time,
+                   .total = Figure::Total::greatest,
+                   .zero = Figure::Zero::never,
+                   .in_row = "data is right",
+                   .none = kNone},
+                  slow},
+      .applies =
+          [](const scenario::Scenario& scenario) {
+            return scenario.programs.server && scenario.publish.versions > 0 && !scenario.faults.empty();
+          },
+      .make = make<DataRecovery>,
+      .subject = "data that recovers slowly",
+      .request = "read"};
 }
 
 }  // namespace hearsay::checks

@@ -60,10 +60,9 @@ class Delivery final : public Check {
     for (const auto& [node, slots] : older) add_behind(node, slots, found);
     if (judged > 0) return;
     const char* const why =
-        holdings_.acknowledged() == 0 ? "no node acknowledged a version"
-        : !blind.empty()
-            ? "the read cannot show the versions of a node that restarted or lost its subscription"
-            : "no node must still have any version";
+        holdings_.acknowledged() == 0 ? "no node acknowledged a write"
+        : !blind.empty() ? "the read cannot show the writes of a node that restarted or lost its subscription"
+                         : "no node is required to keep any write";
     for (const std::string_view figure : {kGone, kMissing}) found.cannot_judge(figure, why);
   }
 
@@ -76,7 +75,7 @@ class Delivery final : public Check {
     found.add(kBehind,
               {.text = fmt::format("node {} {}, and at {} {} not show {} from before it was a member", node,
                                    life.novelty, shown_time(context_.history.phase().at), who,
-                                   shown_count(slots.size(), "older version")),
+                                   shown_count(slots.size(), "older write")),
                .flaw = kNoCatchUp,
                .version = Version{slots.front()} + 1,
                .node = node,
@@ -88,7 +87,7 @@ class Delivery final : public Check {
     return {.text = fmt::format(
                 "not judged: {} that node {} did not show; \"read\" follows it anew since {}, and cannot "
                 "see what it had by then. A \"read\" with \"every\" can",
-                shown_count(versions, "version"), node, shown_time(since)),
+                shown_count(versions, "write"), node, shown_time(since)),
             .flaw = kUnseen,
             .node = node,
             .at = since};
@@ -101,32 +100,37 @@ class Delivery final : public Check {
 }  // namespace
 
 Kind delivery() {
-  return {.name = "delivery",
-          .figures = {{.name = kGone,
-                       .meaning = "versions that a node acknowledged, and that no node has in the end",
-                       .gravity = 2,
-                       .may_mend = true,
-                       .is_loss = true,
-                       .story = Figure::Story::version,
-                       .title = "Version {version} is gone",
-                       .is_symptom = true,
-                       .state = Figure::State::seen},
-                      {.name = kMissing,
-                       .meaning = "versions that some nodes have in the end, and others that are up lack",
-                       .gravity = 1,
-                       .may_mend = true,
-                       .is_loss = true,
-                       .story = Figure::Story::version,
-                       .title = "Node {node} lacks version {version}",
-                       .is_symptom = true,
-                       .state = Figure::State::seen}},
-          .applies =
-              [](const scenario::Scenario& scenario) {
-                return scenario.publish.versions > 0 && !scenario::is_map(scenario);
-              },
-          .make = make<Delivery>,
-          .subject = "lost versions",
-          .request = "read"};
+  return {
+      .name = "delivery",
+      .figures = {{.name = kGone,
+                   .meaning =
+                       "lost writes: a node acknowledged them, and no node has them at the end of the run",
+                   .plain = "no acknowledged write is lost",
+                   .gravity = 2,
+                   .may_mend = true,
+                   .is_loss = true,
+                   .story = Figure::Story::version,
+                   .title = "Version {version} is lost",
+                   .is_symptom = true,
+                   .state = Figure::State::seen},
+                  {.name = kMissing,
+                   .meaning = "unreplicated writes: at the end of the run, some nodes have them, and other "
+                              "live nodes do not",
+                   .plain = "every node has every write",
+                   .gravity = 1,
+                   .may_mend = true,
+                   .is_loss = true,
+                   .story = Figure::Story::version,
+                   .title = "Node {node} lacks version {version}",
+                   .is_symptom = true,
+                   .state = Figure::State::seen}},
+      .applies =
+          [](const scenario::Scenario& scenario) {
+            return scenario.publish.versions > 0 && !scenario::is_map(scenario);
+          },
+      .make = make<Delivery>,
+      .subject = "lost versions",
+      .request = "read"};
 }
 
 }  // namespace hearsay::checks

@@ -42,7 +42,7 @@ class Detectors final : public Check {
   void finish(measure::Programs& found) const override {
     for (const auto& [writer, open] : open_) add(writer.first, open);
     if (!found.builds.contains(Build::with_detector))
-      found.cannot_judge(kReports, "no node is known to be built with a detector");
+      found.cannot_judge(kReports, "no node is known to be built with a sanitizer or race detector");
   }
 
  private:
@@ -222,9 +222,10 @@ class Detectors final : public Check {
 Kind detectors() {
   return {.name = "detectors",
           .figures = {{.name = kReports,
-                       .meaning = "different reports of Go's race detector, or of a sanitizer",
+                       .meaning = "distinct reports of a sanitizer, or of Go's race detector",
+                       .plain = "no sanitizer reports a bug",
                        .gravity = 11,
-                       .title = "A detector reports a bug of node {node}",
+                       .title = "A sanitizer reports a bug in node {node}",
                        .is_optional = true}},
           .applies = [](const scenario::Scenario&) { return true; },
           .make = make<Detectors>,

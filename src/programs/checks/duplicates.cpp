@@ -51,7 +51,7 @@ class Duplicates final : public Check {
     std::array<Range, 2> ranges = ranges_;
     for (const auto& of_node : shown_) add(of_node, ranges);
     if (takes_any_number_ && has_strays_)
-      return found.cannot_judge(kDuplicates, "\"read\" also finds numbers that are no versions");
+      return found.cannot_judge(kDuplicates, "\"read\" also finds numbers that are not writes");
     for (const auto& [least, most] : ranges) {
       if (most.times <= least || (takes_any_number_ && !has_several())) continue;
       const std::string often = most.times / least == 2 ? "twice" : "more than once";
@@ -64,7 +64,7 @@ class Duplicates final : public Check {
                    ? "at " + shown_time(most.last)
                    : fmt::format("from {} to {}", shown_time(most.first), shown_time(most.last)),
                least == 1 ? "once" : fmt::format("{} times", least)),
-           .flaw = {"delivers-twice", "a node should know a copy of a version, however late it comes"},
+           .flaw = {"delivers-twice", "a node should detect a duplicate write, however late it comes"},
            .version = Version{most.slot} + 1,
            .node = most.node,
            .at = most.last,
@@ -126,9 +126,9 @@ bool can_show_duplicates(const scenario::Scenario& scenario) {
 Kind duplicates() {
   return {.name = "duplicates",
           .figures = {wished(
-              kDuplicates, "1 if a server delivers a version more than once in one life",
-              "Node {node} delivers version {version} twice",
-              "this needs a server whose \"read\" shows only versions, and is no \"wire\" and no map")},
+              kDuplicates, "1 if a server delivers a write more than once in one incarnation",
+              "no write is delivered twice", "Node {node} delivers version {version} twice",
+              "this needs a server whose \"read\" shows only writes, and is neither \"wire\" nor a map")},
           .applies = can_show_duplicates,
           .make = make<Duplicates>,
           .subject = "versions that come twice"};

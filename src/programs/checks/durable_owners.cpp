@@ -46,7 +46,7 @@ class DurableOwners final : public Check {
                  .at = history_.lives().last_end(write.node).at,
                  .scope = {{measure::Symptom::lack}}});
     }
-    if (!has_judged) found.cannot_judge(kForgotten, "no owner of a version came back with its folder");
+    if (!has_judged) found.cannot_judge(kForgotten, "no owner of a write restarted with its data");
   }
 
  private:
@@ -68,26 +68,25 @@ class DurableOwners final : public Check {
 }  // namespace
 
 Kind durable_owners() {
-  return {
-      .name = "durable owners",
-      .figures = {{.name = kForgotten,
-                   .meaning =
-                       "versions that their owner lacks after a restart; only an expectation or try --crash "
-                       "asks for this",
-                   .zero = Figure::Zero::wished,
-                   .gravity = 2,
-                   .may_mend = true,
-                   .story = Figure::Story::version,
-                   .title = "Node {node} forgets its version {version}",
-                   .none = "this needs owned = true in [nodes], and versions"}},
-      .applies =
-          [](const scenario::Scenario& scenario) {
-            return scenario.programs.owned && scenario.publish.versions > 0 &&
-                   expectation_on(kForgotten, scenario) != nullptr;
-          },
-      .make = make<DurableOwners>,
-      .subject = "versions that survive a kill of their owner",
-      .request = "read"};
+  return {.name = "durable owners",
+          .figures = {{.name = kForgotten,
+                       .meaning = "writes that their owner lacks after a restart; only an expectation or try "
+                                  "--crash asks for this",
+                       .plain = "owners keep writes across restarts",
+                       .zero = Figure::Zero::wished,
+                       .gravity = 2,
+                       .may_mend = true,
+                       .story = Figure::Story::version,
+                       .title = "Node {node} forgets its version {version}",
+                       .none = "this needs owned = true in [nodes], and writes"}},
+          .applies =
+              [](const scenario::Scenario& scenario) {
+                return scenario.programs.owned && scenario.publish.versions > 0 &&
+                       expectation_on(kForgotten, scenario) != nullptr;
+              },
+          .make = make<DurableOwners>,
+          .subject = "versions that survive a kill of their owner",
+          .request = "read"};
 }
 
 }  // namespace hearsay::checks

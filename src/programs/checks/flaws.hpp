@@ -40,19 +40,19 @@ inline constexpr std::string_view kLostVersion = "lost-version";
 inline constexpr const char* kLateOverlap = "late-overlap";
 
 inline const measure::Flaw kNotKept = {"not-kept",
-                                       "a node should keep and serve every version that it receives"};
+                                       "a node should keep and serve every write that it receives"};
 inline const measure::Flaw kNotRecovered = {"not-recovered",
                                             "a node that comes back should ask others for what it lacks"};
 inline const measure::Flaw kNotRetried = {
     "not-retried", "a node should send a version again until the other one has answered"};
 inline const measure::Flaw kNotSent = {"not-sent",
-                                       "a node that gets a version from a client should send it to others"};
+                                       "a node that gets a write from a client should send it to others"};
 inline const measure::Flaw kNotReached = {"not-reached",
-                                          "every node should serve every acknowledged version in the end"};
+                                          "every node should eventually serve every acknowledged write"};
 inline const measure::Flaw kForgetsAll = {"forgets-all",
                                           "a node that starts should read what it wrote to disk"};
 inline const measure::Flaw kAnswersEarly = {
-    "answers-early", "a node should write a version to disk before it answers, and read it when it starts"};
+    "answers-early", "a node should save a write to disk before it answers, and read it when it starts"};
 inline const measure::Flaw kCountsTwice = {"counts-twice",
                                            "a sum should count each number once, however often it arrives"};
 inline const measure::Flaw kSumFalls = {"sum-falls",
@@ -98,7 +98,7 @@ inline const measure::Flaw kNoRestart = {"no-restart", "a node should also start
 inline const measure::Flaw kHang = {"hang", "a node should finish its work, and wait for messages"};
 inline const measure::Flaw kFilterFails = {"filter-fails",
                                            "a filter should work for each answer and each line of JSON"};
-inline const measure::Flaw kDeadlock = {"deadlock", "a thread should not wait for ever"};
+inline const measure::Flaw kDeadlock = {"deadlock", "a thread should not wait forever"};
 inline const measure::Flaw kCrash = {"crash", "a node should keep running, whatever it receives"};
 
 inline const measure::Flaw kObjected = {"objected", "the history of a run should pass \"check\""};
@@ -107,14 +107,14 @@ inline const measure::Flaw kObjected = {"objected", "the history of a run should
 inline const measure::Flaw kNeverSeenDead = {"never-seen-dead",
                                              "a node should declare a peer dead that no longer answers"};
 inline const measure::Flaw kStaysDead = {
-    "stays-dead", "a node should refute a suspicion, and the others should take it back"};
+    "stays-dead", "a node should refute a suspicion, and the others should accept that"};
 inline const measure::Flaw kNeverMerges = {"never-merges", "a node should try a lost peer again"};
 inline const measure::Flaw kStillDead = {"stays-dead",
-                                         "nodes should see each other again within the quiet time"};
+                                         "nodes should see each other again within the recovery period"};
 inline const measure::Flaw kNeverJoins = {"never-joins", "a cluster should take in a node that comes late"};
 inline const measure::Flaw kHasty = {"hasty",
                                      "a node should not declare a peer dead that runs and can be reached"};
-inline const measure::Flaw kComesBack = {"comes-back", "a node should not believe a dead peer alive again"};
+inline const measure::Flaw kComesBack = {"comes-back", "a node should not mark a dead peer as alive again"};
 
 inline const measure::Flaw kEvictsItself = {"evicts-itself",
                                             "a node that is up should count itself among the members"};
@@ -134,23 +134,24 @@ inline const measure::Flaw kTrustsBytes = {"trusts-bytes", "a node should reject
 inline const measure::Flaw kTrustsClock = {
     "trusts-clock", "a write should win over each value that its node has served, whatever the clocks show"};
 inline const measure::Flaw kNeedsTheDead = {"needs-the-dead",
-                                            "the nodes that are up should take writes without a dead one"};
-inline const measure::Flaw kNoCatchUp = {"no-catch-up", "a new node should ask others for older versions"};
+                                            "the nodes that are up should take writes while one is dead"};
+inline const measure::Flaw kNoCatchUp = {"no-catch-up", "a new node should ask others for older writes"};
 inline const measure::Flaw kStaysOutside = {"stays-outside",
-                                            "a cluster should take a node back that has changed"};
-inline const measure::Flaw kNotSynced = {"not-synced",
-                                         "a node should sync a file, and its folder, before it relies on it"};
+                                            "a node should rejoin after a new address or a wipe"};
+inline const measure::Flaw kNotSynced = {
+    "not-synced", "a node should sync a file, and its directory, before it relies on it"};
 inline const measure::Flaw kWallClock = {"wall-clock", "a node should measure silence by a monotonic clock"};
-inline const measure::Flaw kKeepsUnsynced = {"keeps-unsynced", "a node should keep its data in its folder"};
+inline const measure::Flaw kKeepsUnsynced = {"keeps-unsynced",
+                                             "a node should keep its data in its data directory"};
 inline const measure::Flaw kCommandFails = {"command-fails", "the commands of an operator should succeed"};
-inline const measure::Flaw kStrayNumber = {"stray-number", "a pattern should match only versions"};
+inline const measure::Flaw kStrayNumber = {"stray-number", "a pattern should match only writes"};
 inline const measure::Flaw kNotFormed = {"not-formed",
                                          "clients should begin only when the cluster has formed"};
 inline const measure::Flaw kUnreadAssertion = {
-    "unread-assertion", "each line of the file of assertions should be a short object of JSON"};
+    "unread-assertion", "each line of the assertion file should be a short JSON object"};
 inline const measure::Flaw kUnseen = {"unseen", "a read should show all that a node has"};
 inline const measure::Flaw kUnseenDeath = {"unseen-death",
-                                           "a pattern should match the lines that tell of a death"};
+                                           "a pattern should match the lines that report a dead node"};
 inline const measure::Flaw kOwnUnseen = {"own-unseen",
                                          "a read should also show what was written at its node"};
 inline const measure::Flaw kOfMachine = {"machine", "a node should need only what its virtual machine has"};

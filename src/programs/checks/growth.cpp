@@ -173,16 +173,16 @@ class Growth final : public Check {
                                             (grown.marks.back() + unit / 2) / unit, units);
     if (!is_by_fault)
       return {.text = fmt::format("{} {}, and about as much without faults", what, amounts),
-              .flaw = {"grows-anyway", "a node should use no more as it gets older"},
+              .flaw = {"grows-anyway", "a node's resource use should not grow over time"},
               .node = grown.node};
     return {
         .text = fmt::format("{} with each repeat of {}: {} in {} repeats", what, quote(fault_->name), amounts,
                             repeats_),
-        .flaw = resource.figure == kLeaks
-                    ? measure::
-                          Flaw{"leaks-" + std::string(resource.what.substr(resource.what.find(' ') + 1)),
-                               "a node should give back what it took for a peer or a connection that is gone"}
-                    : measure::Flaw{"packets-grow", "a node should forget members that have left"},
+        .flaw =
+            resource.figure == kLeaks
+                ? measure::Flaw{"leaks-" + std::string(resource.what.substr(resource.what.find(' ') + 1)),
+                                "a node should release what it holds for a peer or a connection that is gone"}
+                : measure::Flaw{"packets-grow", "a node should forget members that have left"},
         .node = grown.node,
         .at = fault_->window.at};
   }
@@ -203,14 +203,15 @@ Kind growth() {
   return {
       .name = "growth",
       .figures = {of_usage(wished(kLeaks,
-                                  "which of sockets, open files, threads and memory grow with each of at "
-                                  "least 12 repeats of a fault",
-                                  "Node {node} leaks", "no fault with \"every\" hit a server 12 times")),
-                  of_usage(wished(
-                      kBloat,
-                      "which of the size and the number of packets grow like that, in a run without writes",
-                      "The packets of node {node} grow",
-                      "no fault with \"every\" hit a server 12 times in a run without writes"))},
+                                  "resources (sockets, open files, threads, memory) that grow with each of "
+                                  "at least 12 repeats of a fault",
+                                  "no node leaks resources", "Node {node} leaks",
+                                  "no fault with \"every\" hit a server 12 times")),
+                  of_usage(wished(kBloat,
+                                  "whether the size or the number of packets grows with each repeat of a "
+                                  "fault, in a run without writes",
+                                  "traffic does not keep growing", "The packets of node {node} grow",
+                                  "no fault with \"every\" hit a server 12 times in a run without writes"))},
       .applies = scenario::repeats_faults_on_servers,
       .make = make<Growth>,
       .subject = "leaks"};

@@ -49,7 +49,7 @@ measure::Finding finding_of(const history::Inquiry& inquiry, const scenario::Ask
                           when, answer.empty() ? std::string(inquiry.failure) : shown(answer)),
       .flaw = {"invariant", ask.is_always
                                 ? "the invariant should hold on each node at any time"
-                                : "the invariant should hold on each node once the cluster has settled"},
+                                : "the invariant should hold on each node once the cluster has converged"},
       .node = inquiry.node,
       .at = inquiry.at,
       .scope = {{measure::Symptom::lack}},
@@ -130,7 +130,7 @@ class Settled final : public Check {
     if (!inquiry.holds)
       last.why_not = why_unanswered(inquiry);
     else if (!*inquiry.holds && (!ask.is_always || inquiry.is_excepted))
-      last.broken = finding_of(inquiry, ask, "in the end");
+      last.broken = finding_of(inquiry, ask, "at the end");
   }
 
   const scenario::Scenario& scenario_;
@@ -166,7 +166,7 @@ class Always final : public Check {
                                "earlier step had suspended it",
                                inquiry->node, shown_time(inquiry->at)));
       if (kWarns && ask.within == 0)
-        excepted_[{name, inquiry->node}] = finding_of(*inquiry, ask, "in the end");
+        excepted_[{name, inquiry->node}] = finding_of(*inquiry, ask, "at the end");
       silent_[{name, inquiry->node}] =
           fmt::format("node {} has broken the invariant {} ever since a step that \"except\" names",
                       inquiry->node, quote(name));
@@ -240,38 +240,41 @@ Kind invariants() {
   return {
       .name = "invariants",
       .figures = {{.name = kBroken,
-                   .meaning = "invariants that a node breaks in the end, once for each node",
+                   .meaning = "invariants that a node violates at the end of the run, once for each node",
+                   .plain = "invariants hold eventually",
                    .gravity = 2,
                    .may_mend = true,
-                   .title = "Node {node} breaks an invariant",
+                   .title = "Node {node} violates an invariant",
                    .state = Figure::State::asked}},
       .applies =
           [](const scenario::Scenario& scenario) { return has_invariants(scenario, must_hold_in_the_end); },
-      .needs = "nobody asks the nodes; this needs a server with [nodes.invariants]",
+      .needs = "this needs a server with [nodes.invariants]",
       .make = make<Settled>,
       .subject = "invariants"};
 }
 
 Kind lasting_invariants() {
-  return {
-      .name = "lasting invariants",
-      .figures = {{.name = kBreaches,
-                   .meaning = "invariants with \"always\" that a node broke at some time, once for each node",
-                   .gravity = 5,
-                   .title = "Node {node} breaks an invariant",
-                   .state = Figure::State::asked}},
-      .applies =
-          [](const scenario::Scenario& scenario) {
-            return has_invariants(scenario, must_always_hold<false>);
-          },
-      .needs = "nobody asks the nodes; this needs a server with \"always\" in one of [nodes.invariants]",
-      .make = make<Always<false>>,
-      .subject = "invariants at any time"};
+  return {.name = "lasting invariants",
+          .figures = {{.name = kBreaches,
+                       .meaning =
+                           "invariants with \"always\" that a node violated at any time, once for each node",
+                       .plain = "invariants hold at all times",
+                       .gravity = 5,
+                       .title = "Node {node} violates an invariant",
+                       .state = Figure::State::asked}},
+          .applies =
+              [](const scenario::Scenario& scenario) {
+                return has_invariants(scenario, must_always_hold<false>);
+              },
+          .needs = "this needs a server with \"always\" in one of [nodes.invariants]",
+          .make = make<Always<false>>,
+          .subject = "invariants at any time"};
 }
 
 Kind warning_lasting_invariants() {
   Figure figure = wished(kLapses, "the same as \"breaches\", for invariants with severity = \"warn\"",
-                         "Node {node} breaks an invariant", "no invariant with \"always\" only warns");
+                         "warn-only invariants hold", "Node {node} violates an invariant",
+                         "no invariant with \"always\" only warns");
   figure.state = Figure::State::seen;
   return {
       .name = "lasting invariants that warn",

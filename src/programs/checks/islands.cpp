@@ -64,9 +64,9 @@ class Islands final : public Check {
   }
 
   std::string why_not() const {
-    if (is_silent_at_rest_) return "even without faults, packets do not connect all nodes at rest";
+    if (is_silent_at_rest_) return "even without faults, packets do not connect all idle nodes";
     if (std::ranges::count(context_.found.findings, kMistaken, &measure::Finding::figure) > 0)
-      return "nodes are wrong about who is alive";
+      return "membership has not converged";
     if (history_.is_any_down() && history_.islands_since(0) == apart_)
       return "only a node that is down had connected them";
     if (std::ranges::all_of(apart_,
@@ -88,7 +88,8 @@ class Islands final : public Check {
 Kind islands() {
   Figure figure = wished(
       kIslands, "1 if packets no longer connect all servers after the faults, though they do without faults",
-      "No packets connect the cluster", "this needs faults, and several servers with their own processes");
+      "traffic connects all nodes again", "The cluster stays split",
+      "this needs faults, and several servers with their own processes");
   figure.is_optional = true;
   return {.name = "islands",
           .figures = {figure},

@@ -46,7 +46,7 @@ measure::Finding KeyStory::diverged(const std::map<std::vector<Slot>, std::vecto
   for (const Slot write : told) deeds.push_back(deed(write));
   const Tick last = holdings_.write(key_.writes.back()).asked;
   std::set<Fate> blamed;
-  return {.text = fmt::format("nodes differ in key {} in the end: {}. Of its writes, {}{}", name_,
+  return {.text = fmt::format("nodes differ in key {} at the end: {}. Of its writes, {}{}", name_,
                               fmt::join(parts, "; "), fmt::join(deeds, "; "),
                               what_hit(fewest->front(), last, blamed)),
           .flaw = {"diverges", "all nodes should get every write, and choose the same one of two"},
@@ -89,7 +89,7 @@ measure::Finding KeyStory::came_back(Slot value, Slot write) const {
   const history::Holdings::Write& later = holdings_.write(write);
   std::set<Fate> blamed;
   return {
-      .text = fmt::format("{} comes back: in the end, key {} is {} on all nodes. {}. Node {} served that at "
+      .text = fmt::format("{} comes back: at the end, key {} is {} on all nodes. {}. Node {} served that at "
                           "{}, and {} at {}. {}",
                           later.deletes ? "a deleted key" : "an old value", name_, value + 1,
                           capitalized(deed(value)), later.node,
@@ -110,7 +110,7 @@ measure::Finding KeyStory::lost(Slot write) const {
   const history::Holdings::Write& own = holdings_.write(write);
   std::set<Fate> blamed;
   return {.text = fmt::format(
-              "a write is lost: in the end, no node serves key {}, though {}, and no delete followed{}",
+              "a write is lost: at the end, no node serves key {}, though {}, and no delete followed{}",
               name_, deed(write), what_hit(own.node, own.asked, blamed)),
           .flaw = {"write-lost", "a key should stay until a client deletes it"},
           .version = Version{write} + 1,

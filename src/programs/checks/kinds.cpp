@@ -104,7 +104,7 @@ std::string_view why_not(const Figure& figure, const scenario::Scenario& scenari
   for (const Kind& kind : kinds())
     if (std::ranges::count(kind.figures, figure.name, &Figure::name) > 0 && !applies(kind, scenario))
       return figure.is_loss && scenario::is_map(scenario)
-                 ? "a map overwrites its versions; \"converged\" and \"undone == 0\" say that none is lost"
+                 ? "a map overwrites its values; \"converged\" and \"undone == 0\" say that none is lost"
                  : kind.needs;
   return "";
 }

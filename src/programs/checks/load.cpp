@@ -49,9 +49,10 @@ class TrafficOfLoad final : public Check {
   std::int64_t connections_ = 0;
 };
 
-Figure figure_of_load(std::string_view name, std::string_view meaning, int rank) {
+Figure figure_of_load(std::string_view name, std::string_view meaning, std::string_view plain, int rank) {
   return {.name = name,
           .meaning = meaning,
+          .plain = plain,
           .total = Figure::Total::mean,
           .zero = Figure::Zero::never,
           .label = name,
@@ -63,19 +64,21 @@ Figure figure_of_load(std::string_view name, std::string_view meaning, int rank)
 }  // namespace
 
 Kind load() {
-  return {.name = "load",
-          .figures =
-              {figure_of_load(kPacketsOfLoad,
-                              "the datagrams and packets of TCP that servers send under load: for \"length\" "
-                              "in [run], and at least until 5 s after the last write",
-                              5),
-               figure_of_load(kBytesOfLoad, "the bytes of these packets, without headers", 0),
-               figure_of_load(kConnectionsOfLoad,
-                              "the connections that servers try to open to each other in that time", 5),
-               {.name = kTimeOfLoad, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
-          .applies = scenario::never_rests,
-          .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
-          .make = make<TrafficOfLoad>};
+  return {
+      .name = "load",
+      .figures =
+          {figure_of_load(kPacketsOfLoad,
+                          "the datagrams and TCP packets that servers send under load: for \"length\" in "
+                          "[run], and at least until 5 s after the last write",
+                          "packets under load", 5),
+           figure_of_load(kBytesOfLoad, "the bytes of these packets, without headers", "bytes under load", 0),
+           figure_of_load(kConnectionsOfLoad,
+                          "the connections that servers try to open to each other in that time",
+                          "connections under load", 5),
+           {.name = kTimeOfLoad, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
+      .applies = scenario::never_rests,
+      .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
+      .make = make<TrafficOfLoad>};
 }
 
 }  // namespace hearsay::checks

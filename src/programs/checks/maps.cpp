@@ -57,8 +57,8 @@ class Maps final : public Check {
     }
     if (has_judged) return;
     for (const std::string_view figure : {kDiverged, kUndone, kMisordered})
-      found.cannot_judge(figure, holdings_.acknowledged() == 0 ? "no node acknowledged a version"
-                                                               : "no node must still have any key");
+      found.cannot_judge(figure, holdings_.acknowledged() == 0 ? "no node acknowledged a write"
+                                                               : "no node is required to keep any key");
   }
 
  private:
@@ -185,27 +185,31 @@ class Maps final : public Check {
 Kind maps() {
   return {
       .name = "maps",
-      .figures = {{.name = kDiverged,
-                   .meaning = "keys of a map for which nodes that are up serve different values in the end",
-                   .gravity = 1,
-                   .may_mend = true,
-                   .story = Figure::Story::version,
-                   .title = "Nodes serve different values",
-                   .word = "converged",
-                   .is_symptom = true,
-                   .state = Figure::State::seen},
-                  {.name = kUndone,
-                   .meaning =
-                       "keys that end with a value which was overwritten or deleted, or lose their value",
-                   .gravity = 2,
-                   .may_mend = true,
-                   .story = Figure::Story::version,
-                   .title = "A write or a delete is undone"},
-                  {.name = kMisordered,
-                   .meaning = "the same keys, if a fault made a clock wrong before",
-                   .zero = Figure::Zero::wished,
-                   .story = Figure::Story::version,
-                   .title = "A wrong clock undoes a write"}},
+      .figures =
+          {{.name = kDiverged,
+            .meaning = "keys of a map for which live nodes serve different values at the end of the run",
+            .plain = "all nodes serve the same values",
+            .gravity = 1,
+            .may_mend = true,
+            .story = Figure::Story::version,
+            .title = "Nodes serve different values",
+            .word = "converged",
+            .is_symptom = true,
+            .state = Figure::State::seen},
+           {.name = kUndone,
+            .meaning =
+                "resurrected values: keys that end with an overwritten or deleted value, or lose their value",
+            .plain = "no write or delete is undone",
+            .gravity = 2,
+            .may_mend = true,
+            .story = Figure::Story::version,
+            .title = "A write or a delete is undone"},
+           {.name = kMisordered,
+            .meaning = "the same as \"undone\", after a fault has skewed a clock",
+            .plain = "clock skew undoes no write",
+            .zero = Figure::Zero::wished,
+            .story = Figure::Story::version,
+            .title = "A wrong clock undoes a write"}},
       .applies =
           [](const scenario::Scenario& scenario) {
             return scenario::is_map(scenario) && scenario.publish.versions > 0;

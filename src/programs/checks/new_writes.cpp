@@ -37,7 +37,7 @@ class NewWrites final : public Check {
     if (!arrivals_.wait()) return found.cannot_judge(kUndelivered, "clients did not wait for new writes");
     const Shortfall shortfall = shortfall_of(scenario_, arrivals_, calm_);
     if (!shortfall.wrong.empty() && !scenario_.faults.empty() && !calm_)
-      return found.cannot_judge(kUndelivered, "this run was not held against one without faults");
+      return found.cannot_judge(kUndelivered, "this run was not compared with one without faults");
     std::map<NodeId, std::vector<NodeId>> readers;
     for (const auto& [writer, reader] : shortfall.wrong) readers[writer].push_back(reader);
     for (const auto& [writer, its_readers] : readers)
@@ -57,7 +57,8 @@ class NewWrites final : public Check {
   void note_gaps(measure::Programs& found) const {
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (history_.is_up(node) && !arrivals_.wait().value().nodes.contains(node))
-        found.cannot_judge(kUndelivered, fmt::format("node {} has an excuse or another finding", node));
+        found.cannot_judge(kUndelivered,
+                           fmt::format("node {} has a tolerated failure or another finding", node));
       else if (arrivals_.misses_from(node) && !arrivals_.has_share(node))
         found.cannot_judge(kUndelivered, fmt::format("node {} took too few new writes", node));
     if (arrivals_.shares().received.empty())
@@ -87,7 +88,7 @@ class NewWrites final : public Check {
     const std::string share = rounded_share(now.value);
     return {
         .text = fmt::format(
-            "fewer new writes arrive after the faults: from {} to {}, {}. Without faults, that share is {}",
+            "fewer new writes arrive after the faults: from {} to {}, {}. Without faults, that is {}",
             shown_time(began_), shown_time(now_),
             lower.is_of_reader
                 ? fmt::format("node {} showed {} of the writes of an average other node", now.node, share)
@@ -188,10 +189,11 @@ Kind new_writes() {
   return {.name = "new writes",
           .figures = {{.name = kUndelivered,
                        .meaning = "nodes whose new writes do not arrive after the faults; try fails on them",
+                       .plain = "new writes arrive after the faults",
                        .zero = Figure::Zero::wished,
                        .may_mend = true,
                        .title = "New writes of node {node} do not arrive",
-                       .none = "this needs \"write\" and \"read\" in [nodes], and versions",
+                       .none = "this needs \"write\" and \"read\" in [nodes], and writes",
                        .is_optional = true}},
           .applies =
               [](const scenario::Scenario& scenario) {

@@ -21,7 +21,7 @@ class Owners final : public Check {
   }
 
   void conclude(measure::Programs& found) const override {
-    if (holdings_.acknowledged() == 0) found.cannot_judge(kOrphans, "no node acknowledged a version");
+    if (holdings_.acknowledged() == 0) found.cannot_judge(kOrphans, "no node acknowledged a write");
     for (Slot slot = 0; slot < holdings_.versions(); ++slot)
       if (const std::vector<NodeId> keepers = keepers_of(slot); !keepers.empty())
         found.add(kOrphans, finding_of(slot, keepers));
@@ -43,10 +43,10 @@ class Owners final : public Check {
     const bool is_back = history_.lives().runs(owner);
     const Tick went_down = history_.lives().last_end(owner).at;
     return {.text = fmt::format(
-                "{} still serve{} version {} in the end, though its owner, node {}, went down at {}{}",
+                "{} still serve{} version {} at the end, though its owner, node {}, went down at {}{}",
                 nodes_in_words(keepers), keepers.size() == 1 ? "s" : "", slot + 1, owner,
-                shown_time(went_down), is_back ? ", and came back without it" : " for good"),
-            .flaw = {"orphan", "a node should drop the versions that their owner no longer serves"},
+                shown_time(went_down), is_back ? ", and came back without it" : " permanently"),
+            .flaw = {"orphan", "a node should drop the writes that their owner no longer serves"},
             .version = Version{slot} + 1,
             .node = keepers.front(),
             .at = went_down,
@@ -61,24 +61,23 @@ class Owners final : public Check {
 }  // namespace
 
 Kind owners() {
-  return {
-      .name = "owners",
-      .figures =
-          {{.name = kOrphans,
-            .meaning =
-                "versions that nodes serve in the end, though their owner is down or no longer serves them",
-            .gravity = 1,
-            .may_mend = true,
-            .story = Figure::Story::version,
-            .title = "Node {node} still serves version {version}"}},
-      .applies =
-          [](const scenario::Scenario& scenario) {
-            return scenario.programs.owned && scenario.publish.versions > 0;
-          },
-      .needs = "versions have no owners; this needs owned = true in [nodes]",
-      .make = make<Owners>,
-      .subject = "versions that outlive their owner",
-      .request = "read"};
+  return {.name = "owners",
+          .figures = {{.name = kOrphans,
+                       .meaning = "writes that nodes serve at the end of the run, though their owner is down "
+                                  "or no longer serves them",
+                       .plain = "no write outlives its owner",
+                       .gravity = 1,
+                       .may_mend = true,
+                       .story = Figure::Story::version,
+                       .title = "Node {node} still serves version {version}"}},
+          .applies =
+              [](const scenario::Scenario& scenario) {
+                return scenario.programs.owned && scenario.publish.versions > 0;
+              },
+          .needs = "writes have no owners; this needs owned = true in [nodes]",
+          .make = make<Owners>,
+          .subject = "versions that outlive their owner",
+          .request = "read"};
 }
 
 }  // namespace hearsay::checks

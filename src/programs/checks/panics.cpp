@@ -94,8 +94,8 @@ class Panics final : public Check {
 
 Kind panics() {
   return {.name = "panics",
-          .figures = {wished(kPanics, "different panics and uncaught exceptions that a node has survived",
-                             "Node {node} survives a panic")},
+          .figures = {wished(kPanics, "distinct panics and uncaught exceptions that a node has survived",
+                             "no node panics", "Node {node} survives a panic")},
           .applies = [](const scenario::Scenario&) { return true; },
           .make = make<Panics>};
 }

@@ -50,8 +50,8 @@ class Progress final : public Check {
     if (longest_.length < kLong || !spread_ || *spread_ > longest_.length / 2) return;
     found.add(
         kStalled,
-        {.text = fmt::format("while node {} is frozen, healthy node {} gets no news for {}: version {} was "
-                             "written at healthy node {} at {}. Without faults, news takes at most {}",
+        {.text = fmt::format("while node {} is frozen, healthy node {} gets no update for {}: version {} was "
+                             "written at healthy node {} at {}. Without faults, it takes at most {}",
                              longest_.frozen, longest_.node, shown_time(longest_.length), longest_.slot + 1,
                              holdings_.write(longest_.slot).node,
                              shown_time(holdings_.write(longest_.slot).asked), shown_time(*spread_)),
@@ -123,9 +123,9 @@ bool only_pauses(const scenario::Scenario& scenario) {
 
 Kind progress() {
   return {.name = "progress",
-          .figures = {wished(kStalled, "1 if a healthy server gets no news while another one is paused",
-                             "Node {node} waits for a frozen node",
-                             "this needs a server with versions, and pauses as its only faults")},
+          .figures = {wished(kStalled, "1 if a healthy server gets no updates while another one is paused",
+                             "a paused node blocks no other", "Node {node} waits for a paused node",
+                             "this needs a server with writes, and pauses as its only faults")},
           .applies = only_pauses,
           .make = make<Progress>,
           .subject = "news beside a frozen node"};

@@ -78,11 +78,11 @@ class Rest final : public Check {
     const std::vector<scenario::Fault>& faults = context_.scenario.faults;
     if (faults.empty()) return "the run has no faults";
     if (std::ranges::any_of(faults, [](const scenario::Fault& fault) { return fault.has("command"); }))
-      return "another release may rightly send more";
+      return "another release may send more by design";
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (const history::Lives::Life& life = history_.lives().of(node);
           (!history_.is_up(node) && !life.has_finished) || life.may_stay_outside)
-        return fmt::format("node {} is down or has changed, so others may rightly keep calling it", node);
+        return fmt::format("node {} is down or has changed, so others may keep contacting it", node);
     return "";
   }
 
@@ -93,13 +93,13 @@ class Rest final : public Check {
     for (const Sent& each : sent_) ++by_link[{each.from, each.to}];
     const auto [link, most] =
         *std::ranges::max_element(by_link, {}, [](const auto& each) { return each.second; });
-    return {.text = fmt::format(
-                "the traffic does not come to rest: {} after the faults, nodes still send {} in {}, {} of "
-                "them {}to node {}. Without faults they send {}",
-                shown_time((now - end_.calm_since) / kSecond * kSecond), shown_count(sent_.size(), "packet"),
-                shown_time(kWindow), most,
-                link.first == kInitiator ? "" : fmt::format("from node {} ", link.first), link.second,
-                calm_.packets == 0 ? "none" : fmt::format("at most {}", calm_.packets)),
+    return {.text = fmt::format("a traffic storm: {} after the faults, nodes still send {} in {}, {} of them "
+                                "{}to node {}. Without faults they send {}",
+                                shown_time((now - end_.calm_since) / kSecond * kSecond),
+                                shown_count(sent_.size(), "packet"), shown_time(kWindow), most,
+                                link.first == kInitiator ? "" : fmt::format("from node {} ", link.first),
+                                link.second,
+                                calm_.packets == 0 ? "none" : fmt::format("at most {}", calm_.packets)),
             .flaw = {"storm", "a node should stop sending what all others have"},
             .node = link.first,
             .at = end_.at};
@@ -123,15 +123,16 @@ Kind rest() {
   return {
       .name = "rest",
       .figures = {{.name = kTraffic,
-                   .meaning = "the packets of servers in the last 10 s of a run, when they should be at rest",
+                   .meaning = "the packets of servers in the last 10 s of a run, when they should be idle",
+                   .plain = "idle traffic",
                    .zero = Figure::Zero::never,
                    .label = "packets at rest",
                    .is_traffic = true,
                    .rank = 8},
-                  of_usage(
-                      wished(kRestless,
-                             "1 if servers send far more than without faults, for minutes after all is well",
-                             "The traffic does not come to rest"))},
+                  of_usage(wished(kRestless,
+                                  "traffic storm: 1 if servers send far more than without faults, for "
+                                  "minutes after they have recovered",
+                                  "no traffic storm", "A traffic storm does not end"))},
       .applies = scenario::never_rests,
       .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
       .make = make<Rest>,

@@ -44,9 +44,10 @@ class TrafficSinceFault final : public Check {
   std::int64_t bytes_ = 0;
 };
 
-Figure figure_since_fault(std::string_view name, std::string_view meaning) {
+Figure figure_since_fault(std::string_view name, std::string_view meaning, std::string_view plain) {
   return {.name = name,
           .meaning = meaning,
+          .plain = plain,
           .total = Figure::Total::mean,
           .zero = Figure::Zero::never,
           .per = kTimeSinceFault,
@@ -61,8 +62,10 @@ Kind since_fault() {
       .name = "since_fault",
       .figures =
           {figure_since_fault(kPacketsSinceFault,
-                              "the packets that servers send from the first fault to the end of the run"),
-           figure_since_fault(kBytesSinceFault, "the bytes of these packets, without headers"),
+                              "the packets that servers send from the first fault to the end of the run",
+                              "packets since the first fault"),
+           figure_since_fault(kBytesSinceFault, "the bytes of these packets, without headers",
+                              "bytes since the first fault"),
            {.name = kTimeSinceFault, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
       .applies = scenario::never_rests,
       .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",

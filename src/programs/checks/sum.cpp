@@ -112,7 +112,7 @@ class Sums final : public Check {
     const Sum& sum = sums_.at(node);
     const double excess = sum.value - static_cast<double>(all.acknowledged);
     measure::Finding finding = {
-        .text = fmt::format("node {} has the sum {} in the end, instead of {}: {} too {}{}", node, sum.value,
+        .text = fmt::format("node {} has the sum {} at the end, instead of {}: {} too {}{}", node, sum.value,
                             all.acknowledged, std::abs(excess), excess > 0 ? "much" : "little",
                             adds_worth(excess, all)),
         .flaw = kWrongSum,

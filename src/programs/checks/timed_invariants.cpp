@@ -118,7 +118,7 @@ class TimedInvariants final : public Check {
                      start() == kNever ? history_.disturbances().why_never_calm() : "its nodes are down");
       } else if (is_open(asked)) {
         why_unsure_ =
-            fmt::format("the quiet time was over before the bound of the invariant {}", quote(asked.first));
+            fmt::format("the recovery period ended before the bound of the invariant {}", quote(asked.first));
         misses[bound] = why_unsure_;
       } else if (unknown_.contains(asked)) {
         misses[bound] = why_unsure_ = unknown_.at(asked);
@@ -158,8 +158,9 @@ Kind timed_invariants() {
       .name = "timed invariants",
       .figures = {{.name = kLateInvariants,
                    .meaning = "invariants that did not hold again \"within\" their time, once for each node",
+                   .plain = "invariants recover in time",
                    .gravity = 1,
-                   .title = "Node {node} breaks an invariant for too long",
+                   .title = "Node {node} violates an invariant for too long",
                    .is_optional = true}},
       .applies = has_timed_invariants<false>,
       .needs = "this needs a server with \"within\" in one of [nodes.invariants]",
@@ -169,7 +170,8 @@ Kind timed_invariants() {
 Kind warning_timed_invariants() {
   Figure figure =
       wished(kSlowInvariants, "the same for invariants with severity = \"warn\"",
-             "Node {node} breaks an invariant for too long", "no invariant with \"within\" only warns");
+             "warn-only invariants recover in time", "Node {node} violates an invariant for too long",
+             "no invariant with \"within\" only warns");
   figure.state = Figure::State::seen;
   return {.name = "timed invariants that warn",
           .figures = {figure},

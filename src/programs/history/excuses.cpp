@@ -117,7 +117,7 @@ void Excuses::take(const NodeChange& change) {
     all_.push_back(
         {Excuse::Cause::failed_join, outages_.faults_that_took(change.node, life.started), change.node,
          fmt::format(
-             "faults took the packets of node {} while it joined, so Hearsay starts it again after them: ",
+             "faults dropped the packets of node {} while it joined, so Hearsay starts it again after them: ",
              change.node),
          change.at, change.at});
 }
@@ -149,11 +149,8 @@ void Excuses::add_deaths() {
   for (NodeId node = 0; node < written_.size(); ++node)
     if (const NodeChange& end = lives_.last_end(node);
         !lives_.runs(node) && end.is_killed() && !end.is_restarted)
-      all_.push_back({Excuse::Cause::death,
-                      {end.by},
-                      {},
-                      fmt::format("while node {} is down for good, ", node),
-                      end.at});
+      all_.push_back(
+          {Excuse::Cause::death, {end.by}, {}, fmt::format("while node {} stays down, ", node), end.at});
 }
 
 void Excuses::add_dead_seeds(NodeId node, const std::vector<NodeId>& seeds) {

@@ -100,8 +100,8 @@ void Lives::start(NodeId node, Tick now) {
 
   const std::string novelty =
       is_late       ? "joined"
-      : end.moves   ? std::string("came back at a new address") + (is_emptied ? " with an empty folder" : "")
-      : is_emptied  ? "came back with an empty folder"
+      : end.moves   ? std::string("came back at a new address") + (is_emptied ? " with an empty disk" : "")
+      : is_emptied  ? "came back with an empty disk"
       : was_removed ? "was removed, and came back"
       : is_durable_ ? ""
                     : "came back";

@@ -65,7 +65,7 @@ std::string Outages::text_of(const Absence& absence, const std::string& whom, st
     return fmt::format("{} crashed at {}", whom, shown_time(absence.from));
   if (absence.has_exited) return fmt::format("{} exited at {}", whom, shown_time(absence.from));
   return fmt::format("{} {} at {}{}", name_of(absence.by, blamed), absence.deed(whom),
-                     shown_time(absence.from), absence.why == What::wiped ? " and wiped its folder" : "");
+                     shown_time(absence.from), absence.why == What::wiped ? " and wiped its data" : "");
 }
 
 std::string Outages::losses(NodeId node, Way way, Tick since, std::set<Fate>& blamed, Tick until) const {
@@ -85,10 +85,10 @@ std::string Outages::losses(NodeId node, Way way, Tick since, std::set<Fate>& bl
   if (most.empty()) return "";
   const std::string first = shown_time(most.front());
   const std::string last = shown_time(most.back());
-  return fmt::format("{} took {} {} node {} {}{}", name_of(static_cast<Fate>(by + 1), blamed),
+  return fmt::format("{} dropped {} {} node {} {}{}", name_of(static_cast<Fate>(by + 1), blamed),
                      shown_count(most.size(), "message"), way == Way::to ? "to" : "of", node,
                      first == last ? "at " + first : fmt::format("from {} to {}", first, last),
-                     faults > 1 ? ", and other faults took more" : "");
+                     faults > 1 ? ", and other faults dropped more" : "");
 }
 
 }  // namespace hearsay::history

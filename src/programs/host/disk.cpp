@@ -47,7 +47,7 @@ void Disk::sync(const std::filesystem::path& path, std::optional<off_t> until) {
     until = std::max(*until, length.mapped());
   if (ageing_) ageing_->sync(outer, until);
   if (!safe_.sync(outer, until))
-    of_outside_ = "it syncs files outside of its folder, and these keep everything";
+    of_outside_ = "it syncs files outside of its data directory, and those lose nothing";
 }
 
 void Disk::sync_all() {

@@ -33,7 +33,7 @@ void ActionBounds::observe(const history::Record& record) {
   }
   if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling) {
     round_began_ = now();
-    give_up("the quiet time was over before its bound");
+    give_up("the recovery period ended before its bound");
   }
   if (history::enters(record, history::Phase::end)) give_up("the run was over before its bound");
 }

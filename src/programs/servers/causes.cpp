@@ -74,7 +74,7 @@ std::string Causes::collision() const {
   if (all.empty()) return "";
   const std::set<std::string> folders = shared_folders();
   return fmt::format(
-      "nodes {} and {} both use {}: machines share all files. Give each node its own, in the folder "
+      "nodes {} and {} both use {}: machines share all files. Give each node its own, in its data directory "
       "{{dir}}{}",
       all.front().one, all.front().other, printable(all.front().path),
       folders.empty() ? "" : fmt::format(", or with private = [{}] in [nodes]", quote(*folders.begin())));

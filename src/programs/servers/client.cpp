@@ -300,7 +300,7 @@ void ServerClient::note_mute(const std::vector<NodeId>& nodes, const Watcher& wa
   for (const NodeId node : nodes)
     if (!history_.filter_errors().has(watcher.key(), node))
       history_.add(measure::Finding{
-          .text = fmt::format("node {} does not answer {} in the end: {}{}", node, quote(watcher.key()),
+          .text = fmt::format("node {} does not answer {} at the end: {}{}", node, quote(watcher.key()),
                               watcher.failure(node).empty() ? "no answer came" : watcher.failure(node),
                               cluster_.log(node).last_words()),
           .flaw = checks::kReadUnanswered,
@@ -323,16 +323,16 @@ void ServerClient::conclude(measure::Programs& found) const {
     if (const std::string doubt = members_->watcher().doubt_of_gone(); !doubt.empty())
       found.add(checks::kWarning, {.text = doubt, .flaw = checks::kUnseenDeath});
   if (const Slot lost = found.lacking == 0 ? 0 : lost_at_first(); lost > 0)
-    found.add(checks::kWarning,
-              {.text = fmt::format(
-                   "only the first {} lost, and no fault took anything. The cluster may not have formed yet: "
-                   "\"ready\" or \"setup\" in [nodes] can make clients wait",
-                   lost == 1 ? "write is" : fmt::format("{} writes are", lost)),
-               .flaw = checks::kNotFormed});
+    found.add(
+        checks::kWarning,
+        {.text = fmt::format("only the first {} lost, and no fault dropped anything. The cluster may not "
+                             "have formed yet: \"ready\" or \"setup\" in [nodes] can make clients wait",
+                             lost == 1 ? "write is" : fmt::format("{} writes are", lost)),
+         .flaw = checks::kNotFormed});
   if (found.lacking > 0 && server_.read.value().every == 0 && !shows_own_writes())
     found.add(checks::kWarning,
-              {.text = "no node shows a version that was written at it. If the program tells only of those "
-                       "that it gets from others, add own = false to \"read\" in [nodes]",
+              {.text = "no node shows the writes that it took itself. If the program reports only those that "
+                       "it gets from others, add own = false to \"read\" in [nodes]",
                .flaw = checks::kOwnUnseen});
   // A damaged datagram may have given a node that address.
   if (const std::string text = outside(); !text.empty() && !has_damage_)
@@ -370,7 +370,7 @@ void ServerClient::stop_servers(const measure::Programs& found) {
   cluster_.stop(std::max(programs_.stop_within, kSecond), last_lines);
   for (const auto& [node, before] : held)
     if (holdings.holder(node).held > before)
-      refuse(node, "versions showed up in it only when the server was stopped");
+      refuse(node, "writes showed up in it only when the server was stopped");
 }
 
 }  // namespace hearsay::programs

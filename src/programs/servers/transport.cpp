@@ -175,11 +175,11 @@ class Packets final : public Transport {
     for (NodeId node = 0; cluster_.stacks().size() > 1 && node < holdings_.nodes(); ++node)
       for (Slot slot = 0; !wires_.is_addressed(node) && slot < holdings_.versions(); ++slot)
         if (holdings_.write(slot).node != node && holdings_.trail(slot, node).seen != kNever)
-          throw CannotRun(fmt::format(
-              "node {} shows version {}, which was written at node {}, though no packet was ever sent to it. "
-              "So nodes share a file "
-              "or a Unix socket, where no fault can hit. Give each its own, in the folder {{dir}}",
-              node, slot + 1, holdings_.write(slot).node));
+          throw CannotRun(
+              fmt::format("node {} shows version {}, which was written at node {}, though no packet was ever "
+                          "sent to it. So nodes share a file or a Unix socket, where no fault can hit. Give "
+                          "each its own, in its data directory {{dir}}",
+                          node, slot + 1, holdings_.write(slot).node));
   }
 
   Wires::Hooks hooks(const Parts& parts) {

@@ -199,14 +199,14 @@ void Versions::note_stray(NodeId node, const std::string& number) {
   if (read.takes_any_number && scenario::is_map(scenario_) &&
       !history_.excuses().has(history::Excuse::Cause::damage))
     throw CannotRun(fmt::format(
-        R"("read" in [nodes] takes any number for a version, and node {} showed {}, which nobody had written. Give it a "match" or a "jq" that finds only the values of the map)",
+        R"("read" in [nodes] takes any number for a write, and node {} showed {}, which nobody had written. Give it a "match" or a "jq" that finds only the values of the map)",
         node, number));
   if (!read.takes_any_number && history_.holdings().versions() == 0 &&
       !history_.excuses().has(history::Excuse::Cause::damage))
     throw CannotRun(
         fmt::format("node {} shows version {} before it was written. Either its data is left from an earlier "
-                    "run: keep that in the folder {{dir}}. "
-                    "Or the pattern of \"read\" in [nodes], '{}', also matches other numbers",
+                    "run: keep that in its data directory {{dir}}. Or the pattern of \"read\" in [nodes], "
+                    "'{}', also matches other numbers",
                     node, number, shortened(read.match)));
   measure::Finding finding = {
       .text = fmt::format("node {} shows version {} at {}, which nobody wrote", node, number,
@@ -217,11 +217,10 @@ void Versions::note_stray(NodeId node, const std::string& number) {
       .figure = std::string(checks::kCrashes),
       .scope = {.since = answered_[node] < 0 ? kNever : answered_[node] - cluster_.began()}};
   if (read.takes_any_number)
-    finding = {.text = fmt::format(
-                   "\"read\" takes any number for a version, and node {} showed {}, which nobody had "
-                   "written. Hearsay ignores that, but a "
-                   "smaller one would pass for a version: give \"read\" a \"match\" that finds only versions",
-                   node, number),
+    finding = {.text = fmt::format("\"read\" takes any number for a write, and node {} showed {}, which "
+                                   "nobody had written. Hearsay ignores that, but a smaller one would pass "
+                                   "for a write: give \"read\" a \"match\" that finds only writes",
+                                   node, number),
                .flaw = checks::kStrayNumber,
                .node = node};
   history_.add(std::move(finding));
@@ -246,7 +245,7 @@ std::string Versions::why_nothing() const {
     return "no write was acknowledged: \"write\" in [nodes] failed " + refusal_;
   const bool needs_no_message = cluster_.nodes() == 1 && !watcher_.ask(0).shows_own;
   if (has_none || has_read_ || needs_no_message) return "";
-  return "no read showed any version: " + watcher_.why_nothing("a version that was written");
+  return "no read showed any write: " + watcher_.why_nothing("a version that was written");
 }
 
 }  // namespace hearsay::programs
