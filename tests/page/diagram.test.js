@@ -47,13 +47,13 @@ test('the page of a real run opens at the dropped message', async () => {
   await says(page, '#detail', /Look here first#\d+ tell, n\d → n2.*dropped by bad wifi.*--stop-at \d+/);
   assert.ok(await placeOfDrop(page));
   await page.getByRole('button', { name: 'Versions' }).click();
-  await says(page, '#story h2', 'never heard of version 1');
+  await says(page, '#story h2', 'never received version 1');
 });
 
 test('a tap shows a message, and the story leads to the others', async () => {
   const page = await openReport(lacking, '', { hasTouch: true, viewport: { width: 390, height: 844 } });
   await page.getByRole('button', { name: 'Close' }).tap();
-  await says(page, '#detail', 'Choose an arrow');
+  await says(page, '#detail', 'Select an arrow');
   await page.locator('#diagram').tap({ position: (await placeOfDrop(page)) ?? undefined });
   await says(page, '#detail h2', '#3 news, n0 → n1');
   await page.getByRole('button', { name: '#1 broadcast' }).tap();
@@ -116,7 +116,7 @@ test('servers show who believes what, and lead to the messages of that time', as
   const page = await openReport(talk(SAID, { findings: [mistaken], beliefs: [[120_000, 1, 0, 0]] }));
   await says(page, '#wrong', 'At 120 ms, some nodes are wrongn1 believes n0 dead, though it is up.');
   assert.deepEqual(await barriers(page), []);
-  await page.getByRole('slider', { name: 'Time of the beliefs' }).press('ArrowLeft');
+  await page.getByRole('slider', { name: 'Time of the membership views' }).press('ArrowLeft');
   await says(page, '#wrong', 'At 0 ms, all nodes that are up are right');
   await page.getByRole('button', { name: 'Show the messages' }).click();
   assert.equal(await walk(page), '1 2 3 4 5');
@@ -152,10 +152,10 @@ test('a leak opens at what its node uses', async () => {
     [1, 2, 3].map((i) => [i * 50_000, node, 4, 90, 3 + node * i, 7, 2, 2 ** 21]),
   );
   const page = await openReport(talk(SAID, { findings: [leak], usage }));
-  await says(page, '#amounts', /^Node 1.*Open sockets: 4 at first, 6 in the end, at most 6\./);
+  await says(page, '#amounts', /^Node 1.*Open sockets: 4 at first, 6 at the end, at most 6\./);
   assert.deepEqual(await barriers(page), []);
   await page.getByRole('button', { name: 'n0', exact: true }).click();
-  await says(page, '#amounts', /Open sockets: 3 at first, 3 in the end.*Memory, MiB: 2 at first/);
+  await says(page, '#amounts', /Open sockets: 3 at first, 3 at the end.*Memory, MiB: 2 at first/);
 });
 
 test('logs stand right of all arrows, and a copy says what it is', async () => {

@@ -50,7 +50,7 @@ test('nodes are stopped and started', async (t) => {
   await says(page, '#rules', 'is down');
   assert.deepEqual(JSON.parse(await read('/status')).nodes.down, [7]);
   await press(page, 'Publish now');
-  await says(page, 'h2', 'Node 7 never heard of version 1');
+  await says(page, 'h2', 'Node 7 never received version 1');
   await press(page, 'Restart node 7');
   await page.getByRole('button', { name: 'Kill node 7' }).waitFor();
   assert.deepEqual(JSON.parse(await read('/status')).nodes.down, []);
@@ -74,7 +74,7 @@ test('the page shows the present, also while no version settles', async (t) => {
   await shows('One node off: 7. Node 7 is chosen.');
   await press(page, 'Publish now');
   await says(page, '#moment', '11 of 11 that are up');
-  await says(page, 'h2', 'Node 7 has not heard of version 1');
+  await says(page, 'h2', 'Node 7 has not received version 1');
   await page.getByRole('slider', { name: 'Moment' }).click();
   await says(page, '#moment', /^Replay from \d+ s ago/);
   await press(page, 'Back to now');
@@ -87,7 +87,7 @@ test('the slider for loss is there without a fault', async (t) => {
   await page.getByRole('slider', { name: 'Probability of loss' }).fill('40');
   await until(async () => JSON.parse(await read('/faults')).faults[0]?.probability === '40%');
   await press(page, 'End loss');
-  await says(page, '#rules', 'Loss of messages0%');
+  await says(page, '#rules', 'Message loss0%');
 });
 
 test('quick moves of the slider end at the last value', async (t) => {

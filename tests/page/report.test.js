@@ -23,7 +23,7 @@ const valueOf = async (page, name) =>
 test('a report opens within a second, at a lost version', async () => {
   const page = await openReport(lossy);
   await says(page, 'h1', '54 of 60 versions reached all 50 nodes');
-  await says(page, 'h2', 'Node 4 never heard of version 16');
+  await says(page, 'h2', 'Node 4 never received version 16');
   const seconds = await workOf(page);
   assert.ok(seconds < 1, `it took ${seconds} s of the processor, which is what counts on a busy machine`);
 });
@@ -41,13 +41,13 @@ test('a version spreads and commits', async () => {
 test('a lost version shows its node, what dropped its messages, and what would have saved it', async () => {
   const page = await openReport(lossy);
   await page.getByRole('button', { name: 'Lost version 18' }).click();
-  await says(page, 'h2', 'Node 15 never heard of version 18');
+  await says(page, 'h2', 'Node 15 never received version 18');
   await says(page, '#story p', 'Six messages were sent to it: split dropped five and bad wifi dropped one.');
   const row = page.getByRole('row', { name: 'fanout 4' });
   assert.equal(await row.getByRole('img', { name: 'saved', exact: true }).count(), 4);
   await says(page, 'tr:has-text("fanout 4") .left', '3');
   await page.evaluate(() => (location.hash = 'v=16'));
-  await says(page, 'h2', 'Node 4 never heard of version 16');
+  await says(page, 'h2', 'Node 4 never received version 16');
 });
 
 test('the page says when it does not draw every dropped message', async () => {
@@ -100,7 +100,7 @@ test('the keyboard alone is enough', async () => {
   await says(page, '#moment', /know/);
   await page.getByRole('slider', { name: 'Nodes' }).focus();
   await page.keyboard.press('ArrowRight');
-  await says(page, 'h2', 'Node 0 heard version 17');
+  await says(page, 'h2', 'Node 0 received version 17');
   await page.keyboard.press('Escape');
   await says(page, 'h2', 'Version 17 reached everyone');
   await page.keyboard.press('Space');
@@ -171,5 +171,5 @@ test('among more versions than there is room for, the worst of each place is sho
   const end = versions[versions.length - 1].published_us + lossy.interval_us;
   const lost = 44 + (versions[15].published_us / end) * (width - 44);
   await columns.click({ position: { x: lost, y: 100 } });
-  await says(page, 'h2', 'never heard of version 16');
+  await says(page, 'h2', 'never received version 16');
 });

@@ -74,19 +74,23 @@ test('the headline says how many versions reached whom', () => {
 /** @type {[string, string, Record<string, string | number>][]} */
 const GOSSIP = [
   [
-    'Whoever hears a version tells three random nodes, five times, 200 ms apart.',
+    'A node that gets a version sends it to three random nodes, five times, 200 ms apart.',
     'push',
     { fanout: 3, rounds: 5, interval: '200ms' },
   ],
-  ['Whoever hears a version tells one random node, once.', 'push', { fanout: 1, rounds: 1, interval: '1s' }],
   [
-    'Whoever hears a version tells two random nodes, twice, a second apart.',
+    'A node that gets a version sends it to one random node, once.',
+    'push',
+    { fanout: 1, rounds: 1, interval: '1s' },
+  ],
+  [
+    'A node that gets a version sends it to two random nodes, twice, a second apart.',
     'push',
     { fanout: 2, rounds: 2, interval: '1s' },
   ],
-  ['Whoever hears a version tells nobody.', 'push', { fanout: 2, rounds: 0, interval: '1s' }],
+  ['A node that gets a version does not forward it.', 'push', { fanout: 2, rounds: 0, interval: '1s' }],
   [
-    'Every second, each node asks three random nodes for news, until too many know it already.',
+    'Every second, each node asks three random nodes for updates, until too many know it already.',
     'rumor',
     { fanout: 3, interval: '1s', direction: 'pull' },
   ],
@@ -121,7 +125,7 @@ test('the verdict comes with the expectation that decided it', () => {
   );
   assert.equal(
     verdictSentence(run({ verdict: 'inconclusive', reasons: ['"wifi" never hit'] })),
-    'Not sure yet: "wifi" never hit.',
+    'Inconclusive: "wifi" never hit.',
   );
   assert.equal(verdictSentence(run({})), '');
   assert.equal(verdictSentence(run({ verdict: 'pass', expectations: [] })), '');
@@ -144,16 +148,19 @@ test('a lost version names the node that missed it, and what dropped its message
   const three = losses([1, 0, 3, 0], [2, 1, 3, 0], [3, 2, 3, 1]);
   assert.equal(
     story({ versions: [version(1, THREE, { losses: three })] }),
-    'Node 3 never heard of version 1. Three messages were sent to it: wifi dropped two and split dropped one. One would have been enough.',
+    'Node 3 never received version 1. Three messages were sent to it: wifi dropped two and split dropped one. One would have been enough.',
   );
   assert.equal(
     story({ versions: [version(1, THREE, { losses: losses([1, 0, 3, 0]) })] }),
-    'Node 3 never heard of version 1. One message was sent to it: wifi dropped it.',
+    'Node 3 never received version 1. One message was sent to it: wifi dropped it.',
   );
-  assert.equal(story({ versions: [version(1, THREE)] }), 'Node 3 never heard of version 1. Nobody told it.');
+  assert.equal(
+    story({ versions: [version(1, THREE)] }),
+    'Node 3 never received version 1. No node sent it the version.',
+  );
   assert.equal(
     story({ versions: [version(1, [1, 2, -1, -1], { losses: three })] }),
-    'Nodes 2 and 3 never heard of version 1. Three messages were sent to them: wifi dropped two and split dropped one.',
+    'Nodes 2 and 3 never received version 1. Three messages were sent to them: wifi dropped two and split dropped one.',
   );
   assert.equal(
     story({ versions: [version(1, NONE, { losses: losses([0, -1, 1, 0], [0, -1, 2, 0], [0, -1, 3, -1]) })] }),
@@ -169,7 +176,7 @@ test('dropped messages count though there are too many to draw each', () => {
   const many = version(1, [1, 2, -1, -1], { losses: losses([1, 0, 3, 0]), unshown });
   assert.equal(
     story({ versions: [many] }),
-    'Nodes 2 and 3 never heard of version 1. Seven messages were sent to them: wifi dropped five and two came while their receivers were down.',
+    'Nodes 2 and 3 never received version 1. Seven messages were sent to them: wifi dropped five and two came while their receivers were down.',
   );
 });
 
@@ -181,7 +188,7 @@ test('dead nodes count as missing only where all nodes must hold a version', () 
   const one = losses([1, 0, 3, -1]);
   assert.equal(
     story({ ...dead, versions: [version(1, THREE, { losses: one })] }),
-    'Node 3 never heard of version 1. One message was sent to it: it came while the node was down. It was down to the end.',
+    'Node 3 never received version 1. One message was sent to it: it came while the node was down. It was down to the end.',
   );
   const alive = version(1, THREE, { losses: one, end: 'committed', committed_us: 130_000 });
   assert.equal(
@@ -190,7 +197,7 @@ test('dead nodes count as missing only where all nodes must hold a version', () 
   );
   assert.equal(
     story({ ...dead, commit: 'alive', versions: [version(1, [1, 2, -1, -1])] }),
-    'Node 2 never heard of version 1. Nobody told it.',
+    'Node 2 never received version 1. No node sent it the version.',
   );
 });
 
@@ -205,7 +212,7 @@ test('a node that was wiped knows no more until it hears again', () => {
   assert.deepEqual(forgot.lives[0].missing, [0]);
   assert.match(
     story({ ...wiped, versions: [version(1, ALL, { end: 'lost', committed_us: null })] }),
-    /^Node 0 forgot version 1\..* After 200 ms it lost its memory, and never heard again\.$/,
+    /^Node 0 forgot version 1\..* After 200 ms it lost its state, and never received it again\.$/,
   );
   const again = run({ ...wiped, versions: [version(1, ALL, { committed_us: 500_000, again: [0, 40] })] });
   const life = again.lives[0];

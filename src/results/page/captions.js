@@ -14,9 +14,9 @@ export function showCaptions() {
   const steps = [...(plot?.steps.keys() ?? [])].sort((a, b) => a.at - b.at || placeOf(a) - placeOf(b));
   refill(
     byId('steps'),
-    ...(steps.length ? [make('h3', {}, 'The story'), make('ol', {}, ...steps.map(stepItem))] : []),
+    ...(steps.length ? [make('h3', {}, 'Timeline'), make('ol', {}, ...steps.map(stepItem))] : []),
   );
-  const hint = make('p', { class: 'note' }, 'Choose an arrow to see its body.');
+  const hint = make('p', { class: 'note' }, 'Select an arrow to see its body.');
   refill(byId('detail'), ...(chosen ? detailOf(chosen) : [hint]));
   refill(byId('marks'), ...marksOf(desk));
 }
@@ -54,10 +54,15 @@ function stepItem(entry, place) {
 function fateOf({ at, ended, end, fault, copy }) {
   const { run } = desk.journal;
   const sent = `${copy ? 'A copy, sent' : 'Sent'} at ${instant(at)}, `;
-  if (end === 'under way') return [sent, 'still under way at the end.'];
+  if (end === 'under way') return [sent, 'still in flight at the end.'];
   if (fault >= 0)
-    return [sent, end === 'dropped' ? 'dropped by ' : 'spoilt by ', faultName(run, run.faults[fault]), '.'];
-  if (end !== 'delivered') return [sent, 'failed: nobody took it in.'];
+    return [
+      sent,
+      end === 'dropped' ? 'dropped by ' : 'corrupted by ',
+      faultName(run, run.faults[fault]),
+      '.',
+    ];
+  if (end !== 'delivered') return [sent, 'failed: no node received it.'];
   return [sent, ended > at ? `delivered at ${instant(ended)}.` : 'delivered at once.'];
 }
 

@@ -61,7 +61,7 @@ function lossRow(run) {
   return make(
     'div',
     { class: 'control' },
-    make('span', {}, 'Loss of messages'),
+    make('span', {}, 'Message loss'),
     ...chanceSlider(run.faults.length, name, 0, add),
   );
 }
@@ -107,7 +107,7 @@ const button = (id, text, act, label = text) =>
 function cutRow(run) {
   const rule = { name: freeName(run, 'split'), kind: 'partition', between: halves(run.nodes) };
   const cut = () => ask('POST', '/faults', rule);
-  return make('div', { class: 'control' }, 'All nodes hear each other', button('cut', 'Cut in two', cut));
+  return make('div', { class: 'control' }, 'No partition', button('cut', 'Cut in two', cut));
 }
 
 /** @param {Run} run */

@@ -100,7 +100,7 @@ function plotInVain(plot, since, tries, came) {
     .find((last) => ![came, ...got].some((other) => areAlike(other, last)));
   if (broken) suspect(plot, broken, `It is lost, and no later “${broken.type}” makes up for it.`);
   else suspect(plot, came, `It brings the version to n${came.to}, but no read shows the version there.`);
-  tell(plot, came, `It tells n${came.to} of the version.`);
+  tell(plot, came, `It carries the version to n${came.to}.`);
   if (tries[0] !== came) tell(plot, tries[0], `The first message with the version to n${came.to}.`);
   const earlier = arrivals(since).filter((other) => areAlike(other, came) && other.ended < came.ended);
   const overtaker = earlier.findLast(({ number }) => number > tries[0].number);

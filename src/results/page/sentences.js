@@ -72,14 +72,14 @@ const everyTime = (interval) => `Every ${interval === '1s' ? 'second' : spaced(i
  */
 const GOSSIP = {
   push({ rounds, interval }, others) {
-    if (Number(rounds) === 0) return 'Whoever hears a version tells nobody.';
+    if (Number(rounds) === 0) return 'A node that gets a version does not forward it.';
     const apart = Number(rounds) > 1 ? `, ${interval === '1s' ? 'a second' : spaced(interval)} apart` : '';
-    return `Whoever hears a version tells ${others}, ${times(Number(rounds))}${apart}.`;
+    return `A node that gets a version sends it to ${others}, ${times(Number(rounds))}${apart}.`;
   },
   rumor({ direction }, others, every) {
-    const push = `whoever has news tells ${others}`;
-    const pull = `each node asks ${others} for news`;
-    const does = { push, pull }[String(direction)] ?? `each node swaps news with ${others}`;
+    const push = `each node with updates sends them to ${others}`;
+    const pull = `each node asks ${others} for updates`;
+    const does = { push, pull }[String(direction)] ?? `each node exchanges updates with ${others}`;
     return `${every}, ${does}, until too many know it already.`;
   },
   'push-pull'(parameters, others, every) {
@@ -87,10 +87,10 @@ const GOSSIP = {
     return `${GOSSIP.push(parameters, others, every)} And ${compares}.`;
   },
   swim(_, others, every) {
-    return `${every}, each node tells ${others} all that is new to it.`;
+    return `${every}, each node sends ${others} all its updates.`;
   },
   memberlist(_, others, every) {
-    return `${every}, each node tells ${others} as much of its news as fits into a packet.`;
+    return `${every}, each node sends ${others} as many updates as fit into a packet.`;
   },
   'anti-entropy'({ direction }, others, every) {
     const takes = { push: 'sends what they lack', pull: 'takes what it lacks itself' }[String(direction)];
@@ -111,12 +111,10 @@ export function gossipSentence({ protocol, parameters }) {
 export function verdictSentence({ verdict, expectations, reasons }) {
   if (!verdict || (verdict === 'pass' && !expectations.length)) return '';
   if (verdict === 'pass')
-    return expectations.length === 1
-      ? `As expected, ${expectations[0].that}.`
-      : 'All that was expected holds.';
+    return expectations.length === 1 ? `As expected, ${expectations[0].that}.` : 'All expectations hold.';
   const found = expectations.find((expectation) => expectation.verdict === verdict);
   const why = found ? `${found.that} (${found.why})` : reasons[0];
-  const judged = verdict === 'fail' ? 'Failed' : 'Not sure yet';
+  const judged = verdict === 'fail' ? 'Failed' : 'Inconclusive';
   return why ? `${judged}: ${why.replace(/\.$/, '')}.` : `${judged}.`;
 }
 
@@ -177,7 +175,7 @@ export function momentSentence(run, life, moment) {
   if (moment >= life.committed)
     return `${duration(life.committed)}: ${everyone(life)} know${everyone(life) === 'everyone' ? 's' : ''}`;
   if (life.end === 'lost' && moment >= life.span) {
-    if (!life.reached) return 'Nobody ever hears of it';
+    if (!life.reached) return 'No node receives it';
     return life.missed
       ? `It ends here: ${digits(life.missed)} ${absence(life)}`
       : run.traffic

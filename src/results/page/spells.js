@@ -4,8 +4,8 @@ import { someNodes } from './traffic.js';
 
 /** The states of a belief: their colours and words. */
 export const BELIEFS = /** @type {const} */ ({
-  alive: ['wash', 'rightly alive'],
-  dead: ['mid', 'rightly dead'],
+  alive: ['wash', 'correctly alive'],
+  dead: ['mid', 'correctly dead'],
   buried: ['wrong', 'dead, though it is up'],
   missed: ['late', 'alive, though it is down'],
 });

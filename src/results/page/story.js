@@ -62,7 +62,7 @@ function storyOfOpen(run, life) {
 function storyOfNoEntry(run, life) {
   const dropped = droppedOnWayTo(life, [...life.learned.keys()]);
   const sent = `The initiator sent ${counted(dropped.length, 'message')}: `;
-  const text = dropped.length ? [sent, ...whoDropped(run, dropped), '.'] : ['No node heard of it.'];
+  const text = dropped.length ? [sent, ...whoDropped(run, dropped), '.'] : ['No node received it.'];
   return { title: `Version ${life.id} reached no node`, text, way: -1 };
 }
 
@@ -82,13 +82,13 @@ function storyOfLoss(run, life) {
   const few = missed <= 3 && missed === missing.length;
   const names = listed(missing.map((node) => [String(node)])).join('');
   const who = few ? `Nodes ${names}` : `${capital(inWords(missed))} nodes`;
-  const lacks = absence(life) === 'never heard' ? 'never heard of' : 'ended without';
+  const lacks = absence(life) === 'never heard' ? 'never received' : 'ended without';
   const title = `${who} ${lacks} version ${id}`;
   if (run.weight > 1) return { title, text: [], way: -1 };
   const sent = droppedOnWayTo(life, missing);
   const text = sent.length
     ? [`${wereSent(sent)} to them: `, ...whoDropped(run, sent), '.']
-    : ['Nobody told them.'];
+    : ['No node sent it to them.'];
   return { title, text: [...text, downToTheEnd(run, life)], way: -1 };
 }
 
@@ -107,12 +107,12 @@ function storyOfNode(run, life, node) {
   const [id, heard] = [life.id, life.learned[node]];
   if (heard === Infinity)
     return {
-      title: `Node ${node} ${run.live && life.end === 'open' ? 'has not' : 'never'} heard of version ${id}`,
+      title: `Node ${node} ${run.live && life.end === 'open' ? 'has not' : 'never'} received version ${id}`,
       text: unheard(run, life, node, sent),
       way: -1,
     };
   const title = knows(life, node, END)
-    ? `Node ${node} heard version ${id} after ${duration(heard)}`
+    ? `Node ${node} received version ${id} after ${duration(heard)}`
     : `Node ${node} forgot version ${id}`;
   const earlier = `${capital(counted(sent.length, 'earlier message'))} to it never came: `;
   const text = sent.length
@@ -125,8 +125,8 @@ function storyOfNode(run, life, node) {
 function forgetting(life, node) {
   const gap = life.forgot.get(node)?.at(-1);
   if (!gap) return '';
-  const back = gap[1] < Infinity ? `heard again after ${duration(gap[1])}` : 'never heard again';
-  return ` After ${duration(gap[0])} it lost its memory, and ${back}.`;
+  const back = gap[1] < Infinity ? `received it again after ${duration(gap[1])}` : 'never received it again';
+  return ` After ${duration(gap[0])} it lost its state, and ${back}.`;
 }
 
 /** @param {Run} run @param {Life} life @param {number} node @param {number[]} sent @returns {Part[]} */
@@ -135,8 +135,8 @@ function unheard(run, life, node, sent) {
   if (run.live && life.end === 'open')
     return sent.length
       ? [`${wereSent(sent)} to it: `, ...whoDropped(run, sent, true), '.']
-      : [down ? 'It is down.' : 'Nobody has told it.'];
-  if (!sent.length) return [down ? 'It was down.' : 'Nobody told it.'];
+      : [down ? 'It is down.' : 'No node has sent it the version.'];
+  if (!sent.length) return [down ? 'It was down.' : 'No node sent it the version.'];
   const end = down ? ' It was down to the end.' : sent.length > 1 ? ' One would have been enough.' : '';
   return [`${wereSent(sent)} to it: `, ...whoDropped(run, sent, true), `.${end}`];
 }

@@ -108,7 +108,7 @@ function tellUsage(series, chosen, choose) {
     const [first, most, last] = [amounts[0], Math.max(...amounts), amounts.at(-1)].map((each) =>
       amountText(each ?? 0),
     );
-    return make('p', {}, `${RESOURCES[i].name}: ${first} at first, ${last} in the end, at most ${most}.`);
+    return make('p', {}, `${RESOURCES[i].name}: ${first} at first, ${last} at the end, at most ${most}.`);
   };
   const sentences = series[0][chosen].length ? series.map(sentence) : [make('p', {}, 'It was never up.')];
   refill(

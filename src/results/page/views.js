@@ -111,7 +111,11 @@ export function showView() {
   if (view === 'versions') return;
   const { finding } = desk;
   const whole = run.lives.length ? headline(run) : `A run of ${counted(run.nodes, 'node')}`;
-  const all = { members: 'Who believes whom alive', usage: 'What nodes send and use', messages: whole }[view];
+  const all = {
+    members: 'Membership as each node sees it',
+    usage: 'Traffic and resource usage',
+    messages: whole,
+  }[view];
   byId('headline').textContent = finding ? finding.title : all;
   byId('summary').textContent = finding ? `${capital(finding.text)}.` : verdictSentence(run);
   if (view === 'members') showBeliefs(run, members.spells, members.time, finding);

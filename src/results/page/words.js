@@ -111,7 +111,7 @@ export function showStory() {
   const { title, text, way } = storyOf(run, life, chosen);
   const parts = text.map((part) => (typeof part === 'string' ? part : faultName(run, part)));
   const more =
-    way >= 0 && !run.live ? wayList(life, way, chosen === way ? 'How it got there' : 'The slowest way') : [];
+    way >= 0 && !run.live ? wayList(life, way, chosen === way ? 'How it got there' : 'The slowest path') : [];
   const saving =
     life.end === 'lost' && run.remedies.length && !(life.learned[chosen] < Infinity)
       ? remedyTable(run, life)
