@@ -103,7 +103,7 @@ class BugReport {
       const std::string which =
           threads.size() > kMostThreads ? fmt::format("{} of its {}", kMostThreads, threads.size()) : "its";
       threads.resize(std::min(threads.size(), kMostThreads));
-      text += fmt::format("\nNode {} runs, but no longer answers in the end. The stacks of {} threads:\n{}",
+      text += fmt::format("\nNode {} runs, but no longer answers at the end. The stacks of {} threads:\n{}",
                           node, which, as_block(fmt::format("{}", fmt::join(threads, "\n"))));
     }
     return text;
@@ -132,12 +132,12 @@ class BugReport {
   }
 
   std::string thresholds() const {
-    std::string text = examined_.thresholds.empty() ? "" : "\n## How much it takes\n\n";
+    std::string text = examined_.thresholds.empty() ? "" : "\n## Failure threshold\n\n";
     for (const std::string& line : examined_.thresholds)
       text += fmt::format("- {}.\n", markdown_text(capitalized(line)));
     return examined_.story.empty()
                ? text
-               : text + "\n## What happens\n" + as_block(fmt::format("{}", fmt::join(examined_.story, "\n")));
+               : text + "\n## Timeline\n" + as_block(fmt::format("{}", fmt::join(examined_.story, "\n")));
   }
 
   std::string steps() const {
@@ -149,7 +149,7 @@ class BugReport {
     for (const faults::Instruction& step : steps_) rows.insert({step.at, {step.text, step.name}});
     if (const scenario::Publish& publish = scenario_.publish; publish.versions > 0)
       rows.insert({publish.interval,
-                   {fmt::format("Write {}, one every {}.", shown_count(publish.versions, "version"),
+                   {fmt::format("Make {}, one every {}.", shown_count(publish.versions, "write"),
                                 format_duration(publish.interval)),
                     ""}});
     rows.insert({evidence_.shows, {"The failure shows.", ""}});

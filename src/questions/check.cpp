@@ -85,7 +85,8 @@ std::string not_sure_yet(const Comparison& work, const std::vector<verdict::Chan
   if (names.empty())
     return fmt::format("{} cannot show a change; give --repeat {} or more, or leave it out",
                        shown_count(work.runs, "run"), least);
-  const std::string what = fmt::format("not sure yet whether this is worse: {}", fmt::join(names, ", "));
+  const std::string what =
+      fmt::format("not statistically significant yet, but possibly worse: {}", fmt::join(names, ", "));
   const std::size_t there = work.before->figures.runs();
   if (runs <= there || work.against) return fmt::format("{}; --repeat {} would show it", what, runs);
   return fmt::format(
@@ -134,8 +135,9 @@ void attach(Block before, const CheckTerms& terms, Comparison& work) {
   if (has_earlier_preset && uses_preset(work.scenario)) {
     std::ranges::move(use_earlier_preset(work.scenario), std::back_inserter(work.set));
     work.told.push_back(fmt::format(
-        "that release had a simpler model of {}, so this check runs with that model, the protocol swim{}",
-        work.keys.at("gossip.like"), work.against ? "" : "; --update moves the baseline to today's model"));
+        "that release had a simpler built-in protocol for {}, so this check runs with that protocol, swim{}",
+        work.keys.at("gossip.like"),
+        work.against ? "" : "; --update moves the baseline to today's protocol"));
   }
   if (is_first && set_retry_as_at_first(work.scenario)) {
     work.set.emplace_back("publish.retry=false");
@@ -263,7 +265,7 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
   const verdict::Figures& before = work.before->figures;
   const measure::Outcome& now = check.result.outcome;
   if (const std::string outsiders = verdict::interference(now); !outsiders.empty()) {
-    check.reasons.push_back(outsiders + ", so these runs are not judged; keep other clients away");
+    check.reasons.push_back(outsiders + ", so these runs are not checked; keep other clients away");
     return check;
   }
   if (const std::vector<std::string> lacking = verdict::lacking_results(before, now); !lacking.empty())

@@ -25,10 +25,10 @@ std::vector<std::string> use_earlier_preset(scenario::Scenario& scenario) {
   std::erase_if(gossip.parameters, [&](const auto& parameter) {
     if (std::ranges::find(of_swim, parameter.first, &Parameter::name) != of_swim.end()) return false;
     if (!keys.contains("gossip." + parameter.first)) return true;
-    throw InputError(fmt::format(
-        "{}: the earlier results have the earlier model of {}, which has no gossip.{}; measure them again, "
-        "with check --update or another --store",
-        scenario.file, keys.at("gossip.like"), parameter.first));
+    throw InputError(
+        fmt::format("{}: the earlier results use the earlier built-in protocol for {}, which has no "
+                    "gossip.{}; measure them again, with check --update or another --store",
+                    scenario.file, keys.at("gossip.like"), parameter.first));
   });
   gossip.protocol = "swim";
   return {"gossip.protocol=swim", fmt::format("gossip.fanout={}", gossip.get<std::uint64_t>("fanout")),

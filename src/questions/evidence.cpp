@@ -127,7 +127,7 @@ std::string Evidence::answers() const {
   if (!scenario.programs.server) {
     for (const NodeId node : finding.ending ? std::vector<NodeId>() : nodes)
       text += (has_steps ? last_read_of(journal, node, first_step, "before the first step") : "") +
-              last_read_of(journal, node, shows, "in the end");
+              last_read_of(journal, node, shows, "at the end");
     return text.empty() ? ""
                         : "\n## Answers\n\nClients send `read`. These are the answers.\n" + as_block(text);
   }
@@ -138,10 +138,10 @@ std::string Evidence::answers() const {
     for (const NodeId node : nodes) {
       if (has_steps)
         answers += answer_of(journal, node, key, *ask, kEver, first_step - 1, "before the first step");
-      answers += answer_of(journal, node, key, *ask, has_steps ? first_step : kEver, shows, "in the end");
+      answers += answer_of(journal, node, key, *ask, has_steps ? first_step : kEver, shows, "at the end");
       if (passing && ask->every > 0 && text.empty())
         answers +=
-            answer_of(*passing->journal, node, key, *ask, kEver, kNever, "in the end of the run that passes");
+            answer_of(*passing->journal, node, key, *ask, kEver, kNever, "at the end of the run that passes");
     }
     std::string request = scenario::filled(ask->text + ' ' + ask->body, {scenario.programs.values});
     std::erase(request, '\r');
@@ -233,7 +233,7 @@ std::string Evidence::lines() const {
       last += timed_line(line.at, history::readable_line(line.text));
   if (!last.empty())
     text.insert(0, fmt::format("\nNode {} wrote this as it ended:\n{}", finding.node, as_block(last)));
-  return text.empty() ? "" : "\n## The lines that matter\n" + text + "\n`n0.log` and so on have all lines.\n";
+  return text.empty() ? "" : "\n## Relevant log lines\n" + text + "\n`n0.log` and so on have all lines.\n";
 }
 
 }  // namespace hearsay::questions

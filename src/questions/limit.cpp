@@ -56,7 +56,7 @@ verdict::Condition condition_of(const std::string& until, const scenario::Scenar
       scenario::parse_condition(until, {"--until", 1, 1}, names(scenario.faults), checks::figures());
   if (condition.is_rate() && scenario.publish.versions == 0)
     throw InputError(
-        "the scenario has no versions; give --until a condition on its members, such as 'false_deaths == 0'");
+        "the scenario has no writes; give --until a condition on its members, such as 'false_deaths == 0'");
   if (!condition.is_rate() && scenario.programs.command.empty())
     throw InputError(
         "--until takes a condition on a rate or a latency, such as 'commit_rate >= 99%' or "

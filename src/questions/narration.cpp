@@ -106,7 +106,7 @@ class Narration {
                  ? "the partition drops it"
                  : "the network drops it";
     if ((sent.marks & kCut) != 0) return "its connection breaks";
-    if ((sent.marks & kGarbled) != 0) return "it is garbled";
+    if ((sent.marks & kGarbled) != 0) return "it is corrupted";
     if ((sent.marks & kHeldBack) != 0) return "the network holds it back";
     if (sent.is_packet) return "";  // a server takes packets before it is ready
     bool is_down = false;

@@ -66,10 +66,10 @@ std::string Wording::sentence(const Passage& passage) const {
   if (event.kind == Event::Kind::up)
     return fmt::format("node {} is {}", event.to, scenario_.programs.server ? "ready" : "up again");
   if (event.is_outdated)
-    return fmt::format("node {} knows only an earlier life of {}", event.from,
+    return fmt::format("node {} knows only an earlier incarnation of {}", event.from,
                        nodes_in_words(passage.receivers));
   if (is_belief(event))
-    return fmt::format("node {} believes {} {}", event.from, nodes_in_words(passage.receivers),
+    return fmt::format("node {} marks {} as {}", event.from, nodes_in_words(passage.receivers),
                        event.kind == Event::Kind::believes_alive ? "alive" : "dead");
   if (is_send(event))
     return fmt::format("{} send{} {} to node {}: {}", nodes_in_words(passage.senders),
@@ -79,7 +79,7 @@ std::string Wording::sentence(const Passage& passage) const {
   if (passage.times > 1 && !tells(event))
     return kind.is_sum()                                  ? "a client adds a number"
            : version_ == 0 || scenario::is_map(scenario_) ? "a client writes"
-                                                          : "a client writes another version";
+                                                          : "a client makes another write";
   if (scenario::is_map(scenario_)) {
     const workload::Access access = workload::access_of(scenario_, event.version);
     return fmt::format("a client {} key {} at node {}",

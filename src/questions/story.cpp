@@ -51,7 +51,7 @@ std::vector<std::string> Story::lines(const scenario::Scenario& scenario,
                                       const measure::Finding& flaw) const {
   std::vector<std::string> lines = narrate(scenario, events_, flaw);
   if (!is_whole_)
-    lines.push_back(fmt::format("{:>7}  (the run is long: this story ends at {})", "",
+    lines.push_back(fmt::format("{:>7}  (the run is long: this timeline ends at {})", "",
                                 format_duration(events_.back().at / kMillisecond * kMillisecond)));
   return lines;
 }

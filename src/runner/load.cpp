@@ -44,12 +44,12 @@ scenario::Known make_known() {
 std::optional<std::string> unseen_recovery(const scenario::Scenario& scenario) {
   const std::optional<faults::Outage> outage = faults::outage(scenario);
   if (!outage)
-    return "no fault heals: recovery needs a fault that closes (\"for\" or \"until\") or restarts its nodes, "
+    return "no fault ends: recovery needs a fault that ends (\"for\" or \"until\") or restarts its nodes, "
            "and does not repeat";
   const Tick last = scenario::last_deadline(scenario);
   if (outage->heals <= last) return {};
   return fmt::format(
-      "the faults heal at {} or later, after the last deadline at {}, so the run cannot show a recovery",
+      "the faults end at {} or later, after the last deadline at {}, so the run cannot show a recovery",
       format_duration(outage->heals), format_duration(last));
 }
 
@@ -65,8 +65,8 @@ void check(const scenario::Scenario& scenario, const scenario::Expectation& expe
         {expectation.where,
          scenario.programs.command.empty()
              ? "no version has a value to serve; set \"entries\" in [publish], such as entries = 1"
-             : "only a model has keys and values, or a server whose \"write\" has {key}; \"missing == 0\" "
-               "says that all nodes have all versions in the end"});
+             : "only a built-in protocol has keys and values, or a server whose \"write\" has {key}; "
+               "\"missing == 0\" says that all nodes eventually have all writes"});
   if (condition.figure != nullptr && !is_of_values)
     if (const std::string_view why = checks::why_not(*condition.figure, scenario); !why.empty())
       problems.push_back({expectation.where, std::string(why)});

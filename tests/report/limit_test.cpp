@@ -51,7 +51,7 @@ std::string answer_to(const std::vector<verdict::Verdict>& verdicts) {
 TEST(LimitText, HasALineForEachRowAndTheAnswerInASentence) {
   const std::string text = to_text(some_limit(), {.width = 200});
   EXPECT_THAT(text, AllOf(HasSubstr("300/600     50%  fails\n"), HasSubstr("60/60    100%  holds\n"),
-                          HasSubstr("594/600     99%  not sure\n")));
+                          HasSubstr("594/600     99%  inconclusive\n")));
   EXPECT_THAT(
       text,
       HasSubstr(
@@ -65,9 +65,9 @@ TEST(LimitText, SaysWhereTheConditionHolds) {
             that + "fails up to gossip.interval = 1s, and holds from 2s on.\n");
   EXPECT_EQ(answer_to({kPass, kPass}), that + "holds at every value that was tried, from 1s to 2s.\n");
   EXPECT_EQ(answer_to({kPass, kPass, kNeither}),
-            that + "holds up to gossip.interval = 2s. At 3s it is not sure: more versions are needed.\n");
+            that + "holds up to gossip.interval = 2s. At 3s it is inconclusive: more versions are needed.\n");
   EXPECT_EQ(answer_to({kNeither, kNeither}),
-            that + "is not sure at any value that was tried: more versions are needed.\n");
+            that + "is inconclusive at every value that was tried: more versions are needed.\n");
   EXPECT_EQ(
       answer_to({kFail, kPass, kPass, kFail, kPass, kFail}),
       that +

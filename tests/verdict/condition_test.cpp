@@ -104,7 +104,7 @@ struct Wrong {
 };
 
 TEST(Condition, ErrorsPointAtTheCharacterAndSayWhatIsAllowed) {
-  const std::string shares = "expected a share such as 99% or 0.99";
+  const std::string shares = "expected a fraction such as 99% or 0.99";
   const std::string durations = "expected a duration such as 8s (units us, ms, s, m, h)";
   const std::string quantiles = "expected min, max or a quantile from p50 to p99.9 (above p0, below p100)";
   const std::string signs = "expected a comparison (>=, <=, >, <, ==)";

@@ -22,9 +22,11 @@ TEST(Doubt, OpenVersionsMayStillBeLost) {
   outcome.interrupted = true;
   const Judgement judgement =
       judge(expecting({"commit_rate >= 99%", "lost == 0", "commit_rate >= 90%"}), outcome);
-  EXPECT_EQ(judgement.expectations[0].why,
-            "299 of 299 versions committed: 100%; interrupted before the result was sure");
-  EXPECT_EQ(judgement.expectations[1].why, "it is between 0 and 1; interrupted before the result was sure");
+  EXPECT_EQ(
+      judgement.expectations[0].why,
+      "299 of 299 versions committed: 100%; interrupted before the result was statistically significant");
+  EXPECT_EQ(judgement.expectations[1].why,
+            "it is between 0 and 1; interrupted before the result was statistically significant");
   EXPECT_EQ(judgement.expectations[2].verdict, Verdict::pass);
   EXPECT_LT(judgement.expectations[0].interval->low, 0.985) << "as of 299 in 300";
 }
@@ -142,7 +144,7 @@ TEST(Doubt, MessagesOfForeignVersionsDecideNothing) {
        })
     EXPECT_EQ(judge_split(that, outcome).verdict, verdict) << that;
   EXPECT_THAT(judge_split("messages.sent <= 900", outcome).why,
-              AllOf(HasSubstr("outside clients sent nodes 1 version"), Not(HasSubstr("machine"))));
+              AllOf(HasSubstr("external clients sent nodes 1 version"), Not(HasSubstr("machine"))));
 }
 
 TEST(Doubt, WhatForeignClientsSpreadIsNeitherGoodNorBad) {
@@ -156,7 +158,7 @@ TEST(Doubt, WhatForeignClientsSpreadIsNeitherGoodNorBad) {
     }
   EXPECT_EQ(judge_one("lost == 0", outcome).verdict, Verdict::fail);
   EXPECT_EQ(judge_one("lost == 0", outcome).why, "it is 18") << "as many as the result says";
-  EXPECT_THAT(judge_one("coverage >= 90%", outcome).why, HasSubstr("outside clients sent nodes 2 versions"));
+  EXPECT_THAT(judge_one("coverage >= 90%", outcome).why, HasSubstr("external clients sent nodes 2 versions"));
   for (measure::VersionRecord& version : outcome.versions) version.sent = 20;  // for 182 learnings: 1.2
   EXPECT_EQ(judge_one("messages.redundancy <= 0.9", outcome).verdict, Verdict::fail);
   EXPECT_EQ(judge_one("messages.redundancy <= 1.3", outcome).verdict, Verdict::inconclusive);

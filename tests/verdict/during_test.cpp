@@ -106,7 +106,7 @@ TEST(During, IsOfWhatIsKnownByPhase) {
   EXPECT_EQ(refusal("fault.wifi.hit > 0"),
             "\"during\" does not work with faults: they count only while they last");
   EXPECT_EQ(refusal("recovery <= 1s"),
-            "\"during\" does not work with recovery, which begins when all faults have healed");
+            "\"during\" does not work with recovery, which begins when all faults have ended");
 }
 
 }  // namespace

@@ -52,7 +52,7 @@ TEST(Judge, OnlyRunsThatWereAskedForShowThatAFaultHit) {
   const Judgement judgement = judge(scenario, outcome);
   EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
   EXPECT_EQ(judgement.reasons.at(0),
-            "fault \"hiccup\" never hit in seed 10; runs that were added count only for rates");
+            "fault \"hiccup\" never hit in seed 10; added runs count only for rates");
 }
 
 Judgement judged(const measure::Evidence& evidence) {

@@ -160,7 +160,7 @@ constexpr auto kActionTests = std::to_array<ActionTest>({
     {"action overlap", [](const scenario::Ask&) { return true; }, &ActionSteps::at_once, true,
      "Actions with a bound come at the same time, without any fault."},
     {"late news", [](const scenario::Ask& each) { return each.effect != nullptr; }, &ActionSteps::heard_late,
-     false, "One node hears of an action three seconds later than the others."},
+     false, "One node learns of an action three seconds later than the others."},
 });
 
 }  // namespace

@@ -62,7 +62,7 @@ void want_bounds_of(const Subject& subject, Recorder& recorder) {
       for (const auto& [name, ask] : *asks)
         if (ask.within > 0)
           recorder.want({Of::feature, name_of(name)},
-                        {name_of(name), "a run that judges it on a calm cluster", kPlaceOfUnused});
+                        {name_of(name), "a run that checks it on a stable cluster", kPlaceOfUnused});
 }
 
 /// A check of the state of a cluster has judged nothing if most nodes had crashed.
@@ -80,7 +80,7 @@ void note_checks(const TestResult& result, const Subject& subject, Recorder& rec
     if (found.tally_of(figure.name) && !lacks_nodes) recorder.facts().counts[check] = 1;
     recorder.want(check,
                   {check.name + (figure.is_loss && !subject.promises_delivery() ? ", which only warn" : ""),
-                   why_not.empty() || figure.is_optional ? "" : "a run that can judge it; here " + why_not,
+                   why_not.empty() || figure.is_optional ? "" : "a run that can check it; here " + why_not,
                    kPlaceOfChecks - static_cast<std::uint64_t>(figure.gravity)});
   }
 }

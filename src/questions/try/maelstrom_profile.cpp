@@ -59,7 +59,7 @@ std::vector<Row> rows_of_maelstrom(const Subject& subject, std::uint64_t seed) {
     rows.back().test.steps = std::move(steps);
     return rows.back().test;
   };
-  search::TestCase& calm = add("calm", "Nothing is wrong.");
+  search::TestCase& calm = add("calm", "No faults.");
   if (!demands_of(subject, false)
            .empty())  // Only many writes of each node tell a mute one from an unlucky one.
     calm.versions = std::max(calm.versions, std::uint64_t{15} * calm.nodes);
@@ -73,14 +73,14 @@ std::vector<Row> rows_of_maelstrom(const Subject& subject, std::uint64_t seed) {
     add("crash", "Nodes are killed, and start again with what they wrote to $NODE_DIR.",
         {step_of("crash", "kill", fmt::format("{}\nevery = \"300ms\"\nlimit = 3", kBusyKill),
                  100 * kMillisecond, 200 * kMillisecond)});
-    add("crash rounds", "The same, but the cluster is judged after each kill.", rounds_of_kills()).nodes =
+    add("crash rounds", "The same, but the cluster is checked after each kill.", rounds_of_kills()).nodes =
         subject.nodes.value_or(3);  // each of them gets more of the writes
   }
   add("copies", "Every message arrives twice.", {step_of("copies", "duplicate", "probability = \"100%\"")});
   add("slow links", "Every message takes 100 ms.").latency = kSlowLinks;
   add("frozen node", "One node is paused for a second.",
       {step_of("freeze", "pause", fmt::format("nodes = {}", blank.nodes / 2), kSoon, kSecond)});
-  search::TestCase& at_once = add("many writes", "Clients send all versions at the same time.");
+  search::TestCase& at_once = add("many writes", "Clients send all writes at the same time.");
   at_once.clients = static_cast<std::uint32_t>(blank.versions);
   at_once.interval = 0;
 

@@ -51,7 +51,7 @@ Row rolling(const char* name, const char* about, search::TestCase test, const Su
 void add_both_releases(std::vector<Row>& rows, const Subject& subject) {
   const search::TestCase calm = rows.front().test;
   std::vector<Row> own = {
-      {std::string(kOldAndNew), "Nothing is wrong.", calm},
+      {std::string(kOldAndNew), "No faults.", calm},
       rolling("upgrade", "One node after the other gets the new release.", calm, subject, false, false),
       rolling("graceful upgrade",
               "The same, but each node is asked to leave, and the next waits until it is ready.", calm,

@@ -50,12 +50,12 @@ class ServerRows {
 
   std::vector<Row> all() {
     const bool is_one = subject_.has_one_process();
-    add("calm", "Nothing is wrong.", 10 * kSecond).test.is_timed = true;
+    add("calm", "No faults.", 10 * kSecond).test.is_timed = true;
     add("partition",
         is_one ? "Nothing reaches one node for about a minute."
                : "The cluster is split in two for about a minute.",
         minute_, cut("split", kSecond, minute_));
-    add("loss", "One in five datagrams, packets of TCP or requests of HTTP is dropped.", kHalfMinute,
+    add("loss", "One in five datagrams, TCP packets or HTTP requests is dropped.", kHalfMinute,
         {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)});
     if (!is_one) add_faults_on_nodes();
     if (subject_.is_map()) add_rows_of_maps();
@@ -66,7 +66,7 @@ class ServerRows {
       std::ranges::move(action_tests(subject_, blank_), std::back_inserter(rows_));
     }
     if (!is_one)
-      add("slow threads", "Single threads of all nodes are late at their system calls.", kHalfMinute,
+      add("slow threads", "Single threads of all nodes are delayed at their system calls.", kHalfMinute,
           {step_of("stalls", "stall", "", 0, kHalfMinute)});
     add("resets", "Connections break.", kMinute,
         {step_of("resets", "reset", "probability = \"20%\"", kSecond, kMinute)})
@@ -82,7 +82,7 @@ class ServerRows {
     add_mixture();
 
     if (subject_.has_versions())  // what a server keeps for a lost peer has a limit
-      add("backlog", "One node is cut off while clients write a thousand versions.", 2 * minute_,
+      add("backlog", "One node is cut off while clients make a thousand writes.", 2 * minute_,
           cut("alone", kSecond, 2 * minute_), 1'000)
           .is_extra = true;
     if (subject_.has_members() && members_.size() > 3 && !scenario::has_partial_views(subject_.file))
@@ -125,13 +125,14 @@ class ServerRows {
                                     ? keep
                                     : fmt::format("state = \"keep\"\nnodes = {}",
                                                   victims[draw_.number("victim", 0, victims.size() - 1)]);
-      add(kDeadNode, "One node is killed for good.", 2 * kSecond, {step_of("death", "kill", death, kSecond)},
-          subject_.file.programs.owned ? 20 : 0);
-      add("restart", "One node is killed, and starts again with its folder.", kHalfMinute,
+      add(kDeadNode, "One node is killed permanently.", 2 * kSecond,
+          {step_of("death", "kill", death, kSecond)}, subject_.file.programs.owned ? 20 : 0);
+      add("restart", "One node is killed, and restarts with its data directory.", kHalfMinute,
           {step_of("outage", "kill", keep, kSecond, kHalfMinute)}, 0);
     }
     if (subject_.crash && subject_.has_versions())  // right after a write
-      add("crash", "Nodes are killed among the writes, and start again with their folders.", kHalfMinute,
+      add("crash", "Nodes are killed during the writes, and restart with their data directories.",
+          kHalfMinute,
           {step_of("outage", "kill", keep + "every = \"9s\"\nlimit = 3", 3 * kSecond + kMillisecond,
                    2 * kSecond)});
     add("frozen node", "One node is paused for half a minute.", kHalfMinute,
@@ -142,7 +143,8 @@ class ServerRows {
     const std::string names =
         fmt::format("{}", fmt::join(scenario::own_names_of(subject_.file.programs, named), "\", \""));
     Row& row = add(
-        "lost name", "A machine loses power for good, and lookups of its name are slow to fail.", kHalfMinute,
+        "lost name", "A machine loses power permanently, and lookups of its name are slow to fail.",
+        kHalfMinute,
         {step_of("dead machine", "power-off", fmt::format("nodes = {}", named), kEarly),
          step_of("lost name", "dns",
                  fmt::format("names = [\"{}\"]\nhow = \"missing\"\ndelay = \"4s\"\noptional = true", names),
@@ -249,7 +251,7 @@ std::string title_of_server(const Subject& subject) {
   const bool has_deletes = subject.server().value().erase.has_value();
   std::vector<std::string_view> parts;
   if (subject.has_versions())
-    parts.emplace_back(!subject.is_map() ? "versions" : has_deletes ? "keys and deletes" : "keys");
+    parts.emplace_back(!subject.is_map() ? "writes" : has_deletes ? "keys and deletes" : "keys");
   if (subject.has_members()) parts.emplace_back("members");
   if (subject.has_agree()) parts.emplace_back("a text to agree on");
   if (subject.has_invariants()) parts.emplace_back("invariants");

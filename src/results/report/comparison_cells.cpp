@@ -99,8 +99,8 @@ std::vector<const checks::Figure*> figures_in(const Comparison& comparison) {
 }
 
 std::string legend_of_servers() {
-  return "For servers, 10 % of a time or a count matter, and a gain excuses their traffic,\n"
-         "too. Their messages are not judged, since runs differ in length.\n";
+  return "For servers, 10 % of a time or a count matter, and a gain also justifies more\n"
+         "traffic. Their messages are not compared, since runs differ in length.\n";
 }
 
 std::string note_on_lag(const Comparison& comparison) {
@@ -249,10 +249,10 @@ std::vector<std::string> cells(const Comparison& comparison, const LossLegend& l
 }
 
 std::string legend(bool intervals) {
-  return std::string(intervals ? "Each interval has the true rate with 95 % confidence.\n" : "") +
+  return std::string(intervals ? "Each interval contains the true rate with 95 % confidence.\n" : "") +
          "Better, worse: compared with the first row or --reference. A difference counts\n"
-         "if it is sure and large enough: 0.1 points of commits or reach (nodes that got\n"
-         "a version), 10 % of latency, or 1 % more messages for no gain.\n";
+         "if it is statistically significant and large enough: 0.1 points of commit rate\n"
+         "or nodes reached, 10 % of latency, or 1 % more messages for no gain.\n";
 }
 
 }  // namespace hearsay::report

@@ -17,7 +17,9 @@
 namespace hearsay::report {
 namespace {
 
-std::string_view finding(verdict::Verdict verdict) { return word_for(verdict, "holds", "fails", "not sure"); }
+std::string_view finding(verdict::Verdict verdict) {
+  return word_for(verdict, "holds", "fails", "inconclusive");
+}
 
 std::string in_table(const LimitRow& row) {
   const bool seems = !row.sure && row.verdict != verdict::Verdict::inconclusive;
@@ -74,7 +76,7 @@ std::string where(const Limit& limit, const std::vector<LimitRow>& rows, const v
 /// "holds up to a loss of 41%, and fails from 44% on".
 std::string course(const Limit& limit, const std::vector<LimitRow>& rows) {
   const std::vector<verdict::Stretch> all = stretches(rows).all;
-  if (all.empty()) return "is not sure at any value that was tried: more versions are needed";
+  if (all.empty()) return "is inconclusive at every value that was tried: more versions are needed";
   const verdict::Stretch& first = all.front();
   if (first.first == 0 && first.last + 1 == rows.size())
     return fmt::format("{} at every value that was tried, from {} to {}", finding(first.verdict),
@@ -131,11 +133,12 @@ std::string remarks(const Limit& limit) {
   values.reserve(unknown.size());
   for (const std::size_t i : unknown) values.push_back(limit.rows[i].value);
   if (!all.empty() && !values.empty())
-    text += fmt::format(" At {} it is not sure: more versions are needed.", fmt::join(values, ", "));
+    text += fmt::format(" At {} it is inconclusive: more versions are needed.", fmt::join(values, ", "));
   values.clear();
   for (const LimitRow& row : limit.rows)
     if (!row.sure && row.verdict != verdict::Verdict::inconclusive) values.push_back(row.value);
-  if (!values.empty()) text += fmt::format(" At {} this is likely, but not sure.", fmt::join(values, ", "));
+  if (!values.empty())
+    text += fmt::format(" At {} this is likely, but not statistically significant.", fmt::join(values, ", "));
   std::uint64_t versions = 0;
   std::uint64_t never_entered = 0;
   for (const LimitRow& row : limit.rows) {
@@ -211,8 +214,8 @@ std::string to_text(const Limit& limit, const TextStyle& style) {
     table.add(limit_cells(limit, row, cells));
   }
   constexpr std::string_view kCaution =
-      "Versions share messages here, so these verdicts are less sure than those of `hearsay run`: leave a "
-      "margin.";
+      "Versions share messages here, so these verdicts are less reliable than those of `hearsay run`: leave "
+      "a margin.";
   return table.text("", style.width) + on_loss + (limit.coupled ? paragraph(kCaution) : "") + "\n" +
          paragraph(answer(limit)) + paragraph(next_answer(limit)) + paragraph(limit.unchecked);
 }

@@ -30,8 +30,8 @@ std::vector<std::string> sentences_of(const LossLegend& legend) {
   std::vector<std::string> all;
   all.reserve(legend.units.size() + legend.notes.size());
   for (const LossName& name : legend.units)
-    all.push_back(
-        fmt::format("The {} is measured: the share of {} that faults dropped.", name.header, name.plural));
+    all.push_back(fmt::format("The {} is measured: the percentage of {} that faults dropped.", name.header,
+                              name.plural));
   all.insert(all.end(), legend.notes.begin(), legend.notes.end());
   return all;
 }
@@ -66,14 +66,15 @@ void add_dropping_faults(const scenario::Scenario& scenario, const std::string& 
   for (const Fault& fault : scenario.faults) {
     if (is_turned_off(fault)) continue;
     if (fault.effect == scenario::Effect::copies)
-      add_once(legend.notes,
-               fmt::format(
-                   "The fault {}{} adds copies. They count as traffic, so they may lower the measured loss.",
-                   quote(fault.name), origin));
+      add_once(
+          legend.notes,
+          fmt::format(
+              "The fault {}{} adds duplicates. They count as traffic, so they may lower the measured loss.",
+              quote(fault.name), origin));
     if (fault.effect == scenario::Effect::damages)
       add_once(legend.notes,
                fmt::format(
-                   "The fault {}{} damages messages. They do not count as loss, even if nodes reject them.",
+                   "The fault {}{} corrupts messages. They do not count as loss, even if nodes reject them.",
                    quote(fault.name), origin));
     if (!fault.may_drop()) continue;
     const bool drops_responses = fault.has("what") && !fault.is("what", "request");

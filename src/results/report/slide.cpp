@@ -324,7 +324,7 @@ Slide slide_of(const Comparison& comparison) {
     const bool all = comparison.rows.front().result.scenario.cluster.commit == scenario::CommitRule::all;
     slide.headline = slide.has_rate ? ends_of(slide, key, of_first, losses_of_first, labels.at(key),
                                               all ? "reach all nodes" : "reach all nodes that are up")
-                                    : "No row is surely worse than the reference";
+                                    : "No row is significantly worse than the reference";
     if (slide.has_rate && !slide.lines.front().name.empty())
       slide.below = "The headline is about " + slide.lines.front().name + ". ";
   }

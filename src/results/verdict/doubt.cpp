@@ -166,7 +166,7 @@ Outcome at_worst(const Outcome& outcome) {
 
 std::string interference(const Outcome& outcome) {
   const std::uint64_t told = outcome.meddled + outcome.foreign.size();
-  return told == 0 ? "" : "outside clients sent nodes " + shown_count(told, "version");
+  return told == 0 ? "" : "external clients sent nodes " + shown_count(told, "version");
 }
 
 bool has_lagged(const Outcome& outcome) {
@@ -178,7 +178,7 @@ bool has_lagged(const Outcome& outcome) {
 std::string why_unsure(const scenario::Scenario& scenario, const Outcome& outcome) {
   if (const std::string what = interference(outcome); !what.empty())
     return what + ", which may have changed the result; stop these clients";
-  if (outcome.interrupted) return "interrupted before the result was sure";
+  if (outcome.interrupted) return "interrupted before the result was statistically significant";
   if (outcome.programs && !outcome.programs->busy && outcome.programs->precision > 0)
     return fmt::format("reads show latencies only to within {}; {}",
                        format_duration(outcome.programs->precision),

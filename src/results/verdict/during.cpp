@@ -25,7 +25,7 @@ std::optional<std::string> not_of_a_phase(const Condition& condition) {
     case Metric::fault:
       return "\"during\" does not work with faults: they count only while they last";
     case Metric::recovery:
-      return "\"during\" does not work with recovery, which begins when all faults have healed";
+      return "\"during\" does not work with recovery, which begins when all faults have ended";
     case Metric::signature:
       return "\"during\" does not work with \"absent\"";
     case Metric::figure:

@@ -22,7 +22,7 @@ std::string cause(const Evidence& fault, const scenario::Fault& rule, Duration f
   const Tick opens = rule.window.at;
   if (!fault.opened && scenario::is_cued(rule)) {
     const bool has_roles = !scenario::roles_in(rule).empty();
-    return fmt::format("{}{}{}", rule.when ? "no line of a log matched \"when\"" : "",
+    return fmt::format("{}{}{}", rule.when ? "no log line matched \"when\"" : "",
                        rule.when && has_roles ? ", or " : "", has_roles ? "no node had its role" : "");
   }
   if (!fault.opened) {
@@ -49,7 +49,7 @@ std::vector<std::string> faults_without_hit(const scenario::Scenario& scenario,
     if (fault.off || scenario.faults[i].is_optional || fault.hit > fault.added) continue;
     reasons.push_back(fmt::format(
         "fault {} never hit{}", quote(fault.name),
-        fault.added > 0 ? fmt::format(" in seed {}; runs that were added count only for rates", outcome.seed)
+        fault.added > 0 ? fmt::format(" in seed {}; added runs count only for rates", outcome.seed)
                         : ": " + cause(fault, scenario.faults[i], scenario.publish.interval)));
   }
   return reasons;

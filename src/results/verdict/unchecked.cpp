@@ -88,8 +88,9 @@ void Unchecked::add(const scenario::Scenario& scenario) {
 
 std::string Unchecked::text() const {
   if (reasons.empty()) return "";
-  return fmt::format("This model was not checked against the real program for: {}. To test the real one: {}",
-                     fmt::join(reasons, "; "), command);
+  return fmt::format(
+      "This built-in protocol was not checked against the real program for: {}. To test the real one: {}",
+      fmt::join(reasons, "; "), command);
 }
 
 Unchecked unchecked(const scenario::Scenario& scenario) {
