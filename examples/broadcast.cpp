@@ -1,4 +1,4 @@
-// A broadcast node for Maelstrom. It sends each version until all neighbours have acknowledged it.
+// A broadcast node for Maelstrom. It sends each write until all neighbours have acknowledged it.
 //
 //     g++ -std=c++20 -O2 examples/broadcast.cpp -o broadcast && hearsay try ./broadcast
 

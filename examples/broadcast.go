@@ -1,4 +1,4 @@
-// A broadcast node for Maelstrom. It sends each version until all neighbours have acknowledged it.
+// A broadcast node for Maelstrom. It sends each write until all neighbours have acknowledged it.
 //
 //	go build examples/broadcast.go && hearsay try ./broadcast
 package main

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// A broadcast node for Maelstrom. Five times a second, it sends its neighbours the versions that they lack.
+// A broadcast node for Maelstrom. Five times a second, it sends its neighbours the writes that they lack.
 const seen = new Set();
 const known = new Map(); // the versions that each neighbour has
 let me;

@@ -5,7 +5,7 @@
 //
 // Usage: memberlist NAME ADDRESS PEER...
 //
-// PUT /gossip takes a version, and GET /versions lists them. News travels as a broadcast. The library's
+// PUT /gossip takes a version, and GET /versions lists them. Updates travel as broadcasts. The library's
 // exchange of state repairs what that misses. JOIN_ONCE=1 plants a common bug: a node never joins again.
 package main
 

@@ -175,9 +175,9 @@ void add_what_a_run_shows(runner::Runner& runner, Completion& done, const scenar
   if (known != Recognized::with_checks && is_silent(services)) refuse_silence(read);
   if (known != Recognized::nothing) return;
   notices.push_back(
-      "Hearsay judges only crashes, hangs, restart loops, healthchecks, storms and islands. It does not see "
-      "whether nodes agree on their members, or whether writes arrive. A description that has \"members\", "
-      "or \"write\" and \"read\", adds that; `hearsay init` drafts one from a compose file");
+      "Hearsay checks only crashes, hangs, restart loops, healthchecks, traffic storms and lasting splits. "
+      "It does not see whether nodes agree on their members, or whether writes arrive. A description that "
+      "has \"members\", or \"write\" and \"read\", adds that; `hearsay init` drafts one from a compose file");
 }
 
 }  // namespace

@@ -33,16 +33,16 @@ constexpr std::string_view kDraft = R"(# A server, for Hearsay. On a virtual mac
 {cluster}
 [nodes]
 # The command must tell each node where it is, and who the others are:
-# {{address}}, {{port}}, {{name}}, {{id}}, and its folder {{dir}}. A word with {{peer}} is
+# {{address}}, {{port}}, {{name}}, {{id}}, and {{dir}}, its data directory. A word with {{peer}} is
 # repeated for each other node: --join={{peer}}:{{port}}. {{peers}} lists them all.
-# {{founder:--bootstrap}} is there only at the first start of the first node.
+# {{founder:--bootstrap}} appears only at the bootstrap node's first start.
 {remarks}command = {command}
-{port:<30} # where it takes requests of clients
+{port:<30} # where it takes client requests
 {shape}{date:<30} # what the clocks show at the start
 {headers}
-# How to give a node a version, and how to see which versions it has.
+# How to write to a node, and how to read which writes it has.
 {versions}
-# Whom a node believes alive. With this, "write" and "read" may be left out.
+# Which peers a node marks as alive. With this, "write" and "read" may be left out.
 {members}
 
 # ready = {{ log = 'is ready' }}           # default: it listens on its port

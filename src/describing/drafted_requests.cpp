@@ -171,8 +171,8 @@ DraftedRequests tried_requests(const scenario::Programs& programs, const draftin
                   tried.trouble.why) +
                   (has_members ? tried.lines : as_comments(tried.lines));
     if (!tried.trouble.why.empty() && !tried.sees_most)
-      requests.members +=
-          remark("if peers take a restarted node for a new member, \"identity\" tells its lives apart");
+      requests.members += remark(
+          "if peers take a restarted node for a new member, \"identity\" tells its incarnations apart");
   } else if (seen.talks) {
     requests.members.insert(0, remark("no log and no answer showed \"members\" in a run with a kill"));
   }

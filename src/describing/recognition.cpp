@@ -86,8 +86,8 @@ class Recognition {
     name_unanswered_checks();
     if (has("write") && !loses_without_faults_) add_expectations();
     done_.notices.push_back(
-        fmt::format("The containers run {}, so Hearsay asks them as it asks that server: {}", server_.program,
-                    fmt::join(taken_, ", ")));
+        fmt::format("The containers run {}, so Hearsay uses the requests for that server: {}",
+                    server_.program, fmt::join(taken_, ", ")));
     if (is_everywhere("invariants") && is_everywhere("members") && has("members")) add_operations();
     scenario::conceal_secrets(tree_);
     done_.tree = std::move(tree_);
@@ -144,8 +144,7 @@ class Recognition {
   bool form_cluster() {
     if (nodes_with("setup") == 0 || std::exchange(has_setup_, true)) return false;
     tree_ = with(tree_, {"setup"});
-    done_.caveats.emplace_back(
-        "The containers form no cluster by themselves, so Hearsay has told them to meet");
+    done_.caveats.emplace_back("The containers form no cluster by themselves, so Hearsay has joined them");
     return true;
   }
 
@@ -258,7 +257,7 @@ void doubt_idle_jobs(const std::string& image, const scenario::Scenario& read, c
         services[node].has_finished && !services[node].is_addressed && !own.is_job && own.image == image)
       done.caveats.push_back(
           fmt::format("The service {} has the image of the servers, but exits without talking to them. "
-                      "Hearsay takes it for a job",
+                      "Hearsay treats it as a job",
                       name_of_service(read, node)));
 }
 

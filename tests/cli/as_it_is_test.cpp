@@ -88,11 +88,11 @@ TEST_F(AsItIs, PartialViewsMustOnlyConnectTheLiving) {
   EXPECT_THAT(refusal_of(course("ring", view())), HasSubstr("did not form"));
   EXPECT_EQ(command("run", course("ring", partial + one_dies), {"--repeat", "1"}).exit_code, 0);
   EXPECT_THAT(command("run", course("ring clings", partial + one_dies), {"--repeat", "1"}).out,
-              HasSubstr("never seen dead"));
+              HasSubstr("never detected"));
   EXPECT_THAT(command("run", course("ring", partial + fault("end", "kill", "nodes = [1, 3]\nat = '2s'")),
                       {"--repeat", "1"})
                   .out,
-              HasSubstr("the views fall apart"));
+              HasSubstr("the views are split"));
 }
 
 TEST_F(AsItIs, ARequestHasHeadersAndAPartOfJson) {
@@ -158,7 +158,7 @@ TEST_F(AsItIs, InitWritesWhatItSees) {
   const std::string text = hearsay({"init", "--node", std::string(kCourse) + "7000 7001 7002", "-"}).out;
   EXPECT_THAT(text, AllOf(HasSubstr("course.py {port} {peers( ):{port}}\""), HasSubstr("\none_host = true"),
                           HasSubstr("three nodes talked"), HasSubstr("\n# write = { stdin = "),
-                          HasSubstr("did not work: no read showed any version"),
+                          HasSubstr("did not work: no read showed any write"),
                           HasSubstr("\nmembers = { log = 'view: "),
                           ::testing::AnyOf(HasSubstr(before), HasSubstr(today())), HasSubstr("#   view: [")));
   EXPECT_EQ(command("run", text, {"--repeat", "1"}).exit_code, 0) << "the draft works as it is";

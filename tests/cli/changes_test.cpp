@@ -59,8 +59,7 @@ TEST_F(ChangingCluster, VersionsFromBeforeAJoinOnlyWarnUnlessTheyAreExpected) {
   const std::string forgetful = server("once", kFromLog) + late_;
   const Ended ended = run(forgetful);
   EXPECT_EQ(ended.exit_code, 0);
-  EXPECT_THAT(ended.out,
-              ContainsRegex("node 2 joined at 5s, and at .* it does not show [45] older versions"));
+  EXPECT_THAT(ended.out, ContainsRegex("node 2 joined at 5s, and at .* it does not show [45] older writes"));
   EXPECT_EQ(run(forgetful + expect("behind == 0")).exit_code, 1);
   EXPECT_THAT(run(server("", kFromLog) + late_).out, Not(HasSubstr("older")));
 }
@@ -206,8 +205,8 @@ TEST_F(ChangingCluster, AFaultThatCannotApplyIsRefusedWithTheReason) {
   const std::string maelstrom = "cluster.nodes = 3\nnodes.command = 'true'\n";
   const std::vector<std::pair<std::string, std::string>> all = {
       {model + fault("f", "stop", "nodes = 1"),
-       "needs programs in [nodes]; the nodes of a model say no goodbye"},
-      {model + fault("f", "skew", "nodes = 1\nstep = '1s'"), "the nodes of a model have no wall clock"},
+       "needs programs in [nodes]; built-in nodes have no graceful shutdown"},
+      {model + fault("f", "skew", "nodes = 1\nstep = '1s'"), "built-in nodes have no wall clock"},
       {maelstrom + late_, "needs servers"},
       {maelstrom + fault("f", "partition", "between = [0, 1]\nhow = 'unreachable'"),
        "only their sends can fail"},

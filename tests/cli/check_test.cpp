@@ -255,8 +255,9 @@ TEST_F(Check, WhatIsNotSureYetIsNoPass) {
   update(kFew, "21");
   const Ended fewer = check({"--loss", "50%", "--repeat", "12"}, kFew);
   EXPECT_EQ(fewer.exit_code, 2);
-  EXPECT_THAT(fewer.out, AllOf(HasSubstr("not sure yet whether this is worse: commit rate"),
-                               HasSubstr("commit_rate >= 85% held before the change")));
+  EXPECT_THAT(fewer.out,
+              AllOf(HasSubstr("not statistically significant yet, but possibly worse: commit rate"),
+                    HasSubstr("commit_rate >= 85% held before the change")));
   update(kFew, "12");
   const Ended all = check({"--loss", "50%"}, kFew);
   EXPECT_EQ(all.exit_code, 2);
@@ -275,7 +276,7 @@ TEST_F(Check, RunsThatForeignClientsMeddledWithDecideNothing) {
   testing::ask(port, testing::put("777"));
   const Ended ended = process.wait();
   EXPECT_EQ(ended.exit_code, 2);
-  EXPECT_THAT(ended.out, HasSubstr("outside clients sent nodes 1 version"));
+  EXPECT_THAT(ended.out, HasSubstr("external clients sent nodes 1 version"));
 }
 
 TEST_F(Check, TakesAsManyRunsAsTheBaselineHas) {
@@ -344,7 +345,7 @@ TEST_F(Check, WhatCannotBeComparedIsRefused) {
       {{"--set", "publish.versions=6"}, "publish.versions is 6 and was 5 in "},
       {{"--set", "cluster.commit=\"alive\""}, "cluster.commit is alive and was all in "},
       {{"--set", "name=\"else\""}, "has no scenario called \"else\"; --update adds it"},
-      {{"--alpha", "2"}, "--alpha: takes a share"},
+      {{"--alpha", "2"}, "--alpha: takes a fraction"},
       {{"--repeat", "0"}, "--repeat"},
       {{"--against", "other"}, "--against other: cannot be started"},
       {{"--against", "/bin/true"}, "--against /bin/true: is not a hearsay"},

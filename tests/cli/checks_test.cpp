@@ -57,8 +57,7 @@ TEST_F(MoreChecks, AMapNeedsAReadThatShowsAll) {
               HasSubstr("needs a \"match\" with a group for the version"));
   EXPECT_THAT(command("run", server("", "delete = { send = 'del {key}' }\n")).err,
               HasSubstr("and so does \"write\""));
-  EXPECT_THAT(command("run", map("", expect("missing == 0"))).err,
-              HasSubstr("a map overwrites its versions"));
+  EXPECT_THAT(command("run", map("", expect("missing == 0"))).err, HasSubstr("a map overwrites its values"));
 }
 
 TEST_F(MoreChecks, NodesMustAgreeOnSomething) {
@@ -78,8 +77,7 @@ TEST_F(MoreChecks, AClusterWithoutVersionsIsHeldAgainstOneOfItsSize) {
 
 TEST_F(MoreChecks, AStormAndALeakWarn) {
   const std::string few = "publish.versions = 2\n";
-  EXPECT_THAT(command("run", few + server("storms") + split_).out,
-              HasSubstr("! the traffic does not come to rest"));
+  EXPECT_THAT(command("run", few + server("storms") + split_).out, HasSubstr("! a traffic storm"));
   EXPECT_THAT(command("run", few + server("") + split_).out, Not(HasSubstr("!")));
   const std::string flaps =
       fault("flap", "partition", "between = [2, '*']\nfor = '1s'\nevery = '2s'") + expect("leaks == 0");

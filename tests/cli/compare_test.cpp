@@ -210,7 +210,7 @@ TEST_F(Compare, BadInputEndsWith64AndStartsNothing) {
       {{"--vary", "gossip.fanout=3,none"}, "--set gossip.fanout=none"},
       {{"--vary", "fault.x.probability=0,1"}, "no fault is called \"x\""},
       {{"--vary", "gossip.fanout"}, "write KEY=VALUE,VALUE,…"},
-      {{"--loss", "0,2"}, "\"2\" is not a share"},
+      {{"--loss", "0,2"}, "\"2\" is not a fraction"},
       {{"--loss", "0..70%"}, "write a range as FROM..TO:STEP"},
       {{"--vary", "gossip.fanout=2,3", "--vary", "gossip.fanout=4,5"}, "varied twice"},
       {{"--loss", "0,10%", "--repeat", "0"}, "--repeat"},

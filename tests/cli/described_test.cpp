@@ -47,7 +47,7 @@ TEST_F(Described, OneThatOnlyWarnsLeavesTheVerdictAlone) {
   const std::string action = "run = 'sleep 6', within = '5s', severity = 'warn'";
   const Ended late = told(action);
   EXPECT_EQ(late.exit_code, 0);
-  EXPECT_THAT(late.out, HasSubstr("! node 1 was told \"act\""));
+  EXPECT_THAT(late.out, HasSubstr("! node 1 ran \"act\""));
   EXPECT_EQ(told(action, fault("loss", "drop", "probability = '10%'")).exit_code, 0);
 }
 

@@ -35,8 +35,8 @@ TEST_F(EvidenceOfAFailure, HasTheRequestTheAnswersAndTheLinesThatDiffer) {
   const std::string report = kept("report.md");
   EXPECT_THAT(report, AllOf(HasSubstr("For `members`, Hearsay makes this request:\n\n```\nMEMBERS\n"),
                             HasSubstr("before the first step"), HasSubstr("127.0.1.2:8000 alive"),
-                            HasSubstr(", in the end, at "), HasSubstr("node 1, greet\nSAY hello")));
-  const std::string lines = report.substr(report.find("## The lines that matter"));
+                            HasSubstr(", at the end, at "), HasSubstr("node 1, greet\nSAY hello")));
+  const std::string lines = report.substr(report.find("## Relevant log lines"));
   EXPECT_THAT(lines, AllOf(HasSubstr(R"(The same run without the step "old news" passes)"),
                            ::testing::ContainsRegex("\\+ +[0-9.]+  127.0.1.[123] is dead"),
                            Not(HasSubstr("listening"))));

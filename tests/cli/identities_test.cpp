@@ -71,7 +71,7 @@ TEST_F(Identities, ALifeThatOnePeerLogsIsOwedByAll) {
 }
 
 TEST_F(Identities, AFilterThatCannotWorkIsNamed) {
-  EXPECT_THAT(restarted(described("", ".[] | (")).err, HasSubstr("is no filter of jq 1."));
+  EXPECT_THAT(restarted(described("", ".[] | (")).err, HasSubstr("is not a jq filter 1."));
   EXPECT_THAT(restarted(described("", ".members[]")).err, HasSubstr("Cannot index array"));
   EXPECT_THAT(restarted(described("", ".[] | select(.id == 9007199254740993)")).err,
               HasSubstr("Put that in quotes"));

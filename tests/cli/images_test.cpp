@@ -67,7 +67,7 @@ TEST_F(Images, ANodeFindsWhatDockerWouldGive) {
   const Ended ended = run_with("");
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
   EXPECT_THAT(ended.err,
-              AllOf(HasSubstr("Hearsay ignores mem_limit"), HasSubstr("Hearsay judges only crashes")));
+              AllOf(HasSubstr("Hearsay ignores mem_limit"), HasSubstr("Hearsay checks only crashes")));
   EXPECT_THAT(log_of(1), HasSubstr("[{id} $HOME] app 1 n2 /data dark none kept\n"));
 }
 

@@ -103,7 +103,7 @@ TEST_F(Liveness, NewWritesThatArriveLateWarn) {
 TEST_F(Liveness, ADeadRelayExcusesNewWritesAlsoBesideAnExpectation) {
   const Ended ended = run(server("star", kFromLog + fault("death", "kill", "nodes = 0\nat = '5s'") +
                                              kBestEffort + expect("undelivered == 0")));
-  EXPECT_THAT(ended.out, HasSubstr("while node 0 is down for good, new writes do not arrive"));
+  EXPECT_THAT(ended.out, HasSubstr("while node 0 stays down, new writes do not arrive"));
   EXPECT_NE(ended.exit_code, 1);
 }
 
@@ -208,7 +208,7 @@ TEST_F(Liveness, AStepThatRepeatsAnActionKeepsToItsCalm) {
   };
   EXPECT_EQ(with("1s", "1s", "2.5s").exit_code, 2);
   EXPECT_EQ(with("1s", "1s", "4s").exit_code, 1);
-  EXPECT_THAT(with("2.9s", "5s", "1s").out, HasSubstr("beside another action"));
+  EXPECT_THAT(with("2.9s", "5s", "1s").out, HasSubstr("during another action"));
 }
 
 TEST_F(Liveness, CalmSaysHowSoonAnActionIsJudged) {
@@ -222,7 +222,7 @@ TEST_F(Liveness, CalmSaysHowSoonAnActionIsJudged) {
 
 TEST_F(Liveness, ActionsThatOverlapOnlyWarn) {
   const Ended ended = run(server("", kMembers + repair("within = '3s'") + told("1s") + told("1.1s")));
-  EXPECT_THAT(ended.out, HasSubstr("beside another action"));
+  EXPECT_THAT(ended.out, HasSubstr("during another action"));
   EXPECT_THAT(ended.out, Not(HasSubstr("✓ late_actions")));
   EXPECT_NE(ended.exit_code, 1);
 }

@@ -39,8 +39,8 @@ TEST_F(MeasuredLoss, AChartSaysWhatTheLossOfAllMessagesHides) {
   EXPECT_THAT(aimed, HasSubstr("at a targeted loss of 0; 0% do at 100%"));
   EXPECT_THAT(aimed, HasSubstr("node 2"));
   EXPECT_THAT(chart(fault("death", "kill", "nodes = 3\nat = '0s'")), HasSubstr("Nodes that are down count"));
-  EXPECT_THAT(chart(fault("echo", "duplicate", "probability = 1")), HasSubstr("adds copies"));
-  EXPECT_THAT(chart(fault("noise", "corrupt", "probability = 0.5")), HasSubstr("damages messages"));
+  EXPECT_THAT(chart(fault("echo", "duplicate", "probability = 1")), HasSubstr("adds duplicates"));
+  EXPECT_THAT(chart(fault("noise", "corrupt", "probability = 0.5")), HasSubstr("corrupts messages"));
 }
 
 TEST_F(MeasuredLoss, ADeadNodeIsNotTheOnlyCauseBesideAPartition) {

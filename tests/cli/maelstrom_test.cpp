@@ -94,7 +94,7 @@ TEST_F(MaelstromCommand, GivesUpOnNodesThatNeverRest) {
   write_node(R"(if kind == "tell": say(got["src"], {"type": "tell", "pad": "x" * 99000}))");
   const Ended ended = test("--node-count 2 --time-limit 1 --rate 5");
   EXPECT_EQ(ended.exit_code, 2) << ended.err;
-  EXPECT_THAT(ended.out, HasSubstr("unknown: the nodes work more than Hearsay can follow"));
+  EXPECT_THAT(ended.out, HasSubstr("unknown: the nodes exceeded the budget of the run"));
 }
 
 TEST_F(MaelstromCommand, RefusesTheAnswersThatMaelstromRefuses) {

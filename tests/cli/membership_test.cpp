@@ -74,7 +74,7 @@ TEST_F(Membership, AFigureThatNoRunShowsIsInconclusive) {
       command("run", members("", fault("blink", "kill", "nodes = 2\nat = '1s'\nrestart_after = '1s'") +
                                      expect("detection <= 5s")));
   EXPECT_EQ(ended.exit_code, 2);
-  EXPECT_THAT(ended.out, HasSubstr("each killed node restarted before all had seen it dead"));
+  EXPECT_THAT(ended.out, HasSubstr("each killed node restarted before all had marked it as dead"));
 }
 
 TEST_F(Membership, FindingsNameWhatIsWrong) {
@@ -85,13 +85,13 @@ TEST_F(Membership, FindingsNameWhatIsWrong) {
   };
   EXPECT_THAT(
       finding("trusts", kill()),
-      AllOf(HasSubstr("never-seen-dead"), HasSubstr("node 0 still believes it alive. So does 1 other node")));
+      AllOf(HasSubstr("never-seen-dead"), HasSubstr("node 0 still marks it as alive. So does 1 other node")));
   EXPECT_THAT(finding("resents", split()),
               AllOf(HasSubstr("stays-dead"), HasSubstr("node 0 declared node 2 dead at ")));
   EXPECT_THAT(finding("shuns", split()),
               AllOf(HasSubstr("never-merges"), HasSubstr("split"), HasSubstr("No packet has passed")));
   EXPECT_THAT(command("shrink", members("shuns", split())).out,
-              AllOf(HasSubstr("for = \"4s\""), HasSubstr("believes node 1 dead"),
+              AllOf(HasSubstr("for = \"4s\""), HasSubstr("marks node 1 as dead"),
                     HasSubstr("The cluster never merges")));
 }
 

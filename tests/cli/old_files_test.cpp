@@ -144,7 +144,7 @@ TEST_F(OldFiles, ABaselineOfAnEarlierPresetIsCheckedWithItsModel) {
   };
   const Json old = json_of(check)[0];
   EXPECT_EQ(old["check"]["verdict"], "pass") << old["check"];
-  EXPECT_THAT(old["check"]["told"].dump(), HasSubstr("simpler model of serf-lan"));
+  EXPECT_THAT(old["check"]["told"].dump(), HasSubstr("simpler built-in protocol for serf-lan"));
   EXPECT_EQ(old["messages"], json_of({"run", "serf.toml", "--loss", "30%", "--repeat", "40", "--set",
                                       "gossip.protocol=swim", "--set", "gossip.interval=200ms"})["messages"]);
   EXPECT_THAT(with("--set=gossip.size=400").err, HasSubstr("has no gossip.size"));

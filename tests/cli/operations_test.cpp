@@ -74,7 +74,7 @@ TEST_F(Operations, AFaultWaitsForItsLine) {
               ::testing::ContainsRegex(R"(:1020[0-9]{3},"type":"node","node":2,"event":"killed")"));
   const Ended never = play(leaders(death));
   EXPECT_EQ(never.exit_code, 2);
-  EXPECT_THAT(never.out, HasSubstr("no line of a log matched \"when\""));
+  EXPECT_THAT(never.out, HasSubstr("no log line matched \"when\""));
 }
 
 TEST_F(Operations, AnInvariantMayMendUnlessItMustAlwaysHold) {

@@ -42,7 +42,7 @@ nodes.command = "python3 -S {}/tests/programs/quirky.py {}"
 TEST(RunsOfPrograms, FailIfOnlyReadsMakeNodesConverge) {
   const Phased run = run_quirky("tells-when-read");
   EXPECT_EQ(run.exit_code, 1);
-  EXPECT_THAT(run.first("missing"), HasSubstr("in the end"));
+  EXPECT_THAT(run.first("missing"), HasSubstr("at the end"));
 }
 
 TEST(RunsOfPrograms, DoNotEndWhenReadsFirstAgree) {

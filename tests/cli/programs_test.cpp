@@ -118,10 +118,10 @@ fault = [{{ name = "it", kind = "{}", probability = 1.0 }}]
   EXPECT_THAT(
       story_with("duplicate"),
       AllOf(HasSubstr("a client adds 1 at node"), HasSubstr("sends \"plus\" to node"),
-            HasSubstr("a copy arrives"), HasSubstr("has the sum 2 in the end, instead of 1: 1 too much")));
+            HasSubstr("a copy arrives"), HasSubstr("has the sum 2 at the end, instead of 1: 1 too much")));
   EXPECT_THAT(
       story_with("corrupt"),
-      AllOf(HasSubstr("it is garbled"), HasSubstr("has the sum 0 in the end, instead of 1: 1 too little")));
+      AllOf(HasSubstr("it is corrupted"), HasSubstr("has the sum 0 at the end, instead of 1: 1 too little")));
 }
 
 /// A counter of one node. `does` is Python code that handles unknown requests.

@@ -107,7 +107,7 @@ TEST_F(Recognition, KeepsMembersThatNeverMeet) {
 
 TEST_F(Recognition, KeepsACheckWithAWrongAnswer_ButNoneThatSeesNothing) {
   judge_ = [](const Server& asked, measure::Outcome& outcome) {
-    if (asked.read) throw CannotRun("no read showed any version");
+    if (asked.read) throw CannotRun("no read showed any write");
     if (asked.agree)
       questions::add_finding(outcome, "crashes", {.text = "no answer", .flaw = {"unanswered"}});
   };

@@ -63,11 +63,9 @@ TEST_F(Servers, BlameNamesTheFaultTheNodesAndTheTimes) {
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(
       ended.out,
-      AllOf(
-          ContainsRegex(
-              "missing == 0 .*it is 3: node . lacks version 3 in the end: node . acknowledged it at 3s, and "
-              "\"split\" took [0-9]+ messages (to|of) node 2 from 3"),
-          HasSubstr("repeats exactly under this seed")));
+      AllOf(ContainsRegex("missing == 0 .*it is 3: node . lacks version 3 at the end: node . acknowledged it "
+                          "at 3s, and \"split\" dropped [0-9]+ messages (to|of) node 2 from 3"),
+            HasSubstr("repeats exactly under this seed")));
 }
 
 TEST_F(Servers, ASeedGivesTheSamePackets) {
@@ -80,8 +78,8 @@ TEST_F(Servers, ASeedGivesTheSamePackets) {
 TEST_F(Servers, OnlyAReadThatShowsAllSeesWhatARestartLost) {
   const Ended polled = command("run", server("once", crash()));
   EXPECT_EQ(polled.exit_code, 1);
-  EXPECT_THAT(polled.out, HasSubstr("node 2 lacks version 1 in the end: \"crash\" killed it 1.495s after it "
-                                    "served the version, and its folder was wiped"));
+  EXPECT_THAT(polled.out, HasSubstr("node 2 lacks version 1 at the end: \"crash\" killed it 1.495s after it "
+                                    "served the version, and its data was wiped"));
   const Ended followed = command("run", server("once", kFromLog + crash() + expect("recovery <= 1s")));
   EXPECT_EQ(followed.exit_code, 0);
   EXPECT_THAT(followed.out, AllOf(HasSubstr("8 published: 8 committed"),
@@ -122,7 +120,7 @@ TEST_F(Servers, OneProcessMayHoldAllNodes) {
   EXPECT_THAT(command("run", scenario).out, AllOf(HasSubstr("10 committed"), HasSubstr("by \"wire\"")));
   const Ended deaf = command("run", scenario + fault("deaf", "drop", "probability = 1\nto = 3"));
   EXPECT_EQ(deaf.exit_code, 1);
-  EXPECT_THAT(deaf.out, ContainsRegex("node 3 lacks version .* \"deaf\" took [0-9]+ messages to node 3"));
+  EXPECT_THAT(deaf.out, ContainsRegex("node 3 lacks version .* \"deaf\" dropped [0-9]+ messages to node 3"));
 }
 
 TEST_F(Servers, ThatNeverGetReadySayWhy) {
@@ -146,7 +144,7 @@ TEST_F(Servers, ThatNeverGetReadySayWhy) {
 TEST_F(Servers, ADescriptionThatSeesNothingIsWrongEvenUnderFaults) {
   EXPECT_THAT(refusal_of(server("", "read = { log = 'got versions (\\d+)' }\n" +
                                         fault("loss", "drop", "probability = 0.1"))),
-              HasSubstr("no read showed any version: the pattern of \"read\" in [nodes], 'got versions "
+              HasSubstr("no read showed any write: the pattern of \"read\" in [nodes], 'got versions "
                         "(\\d+)', matches no line; these lines came closest: | got version"));
   EXPECT_THAT(refusal_of(server("", "read = { log = 'version \\d+' }")),
               HasSubstr("finds \"version 2\", which is not a version that was written; put parentheses"));
@@ -200,7 +198,7 @@ write   = { send = "PUBLISH news v{version}\r\nQUIT\r\n" }
 read    = { send = "SUBSCRIBE news\r\n", match = '^v(\d+)' }
 )" + fault("split", "partition", "between = [2, '*']\nat = '5500ms'\nfor = '15s'"));
   EXPECT_EQ(ended.exit_code, 1) << ended.err;
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("5 committed, 5 lost"), HasSubstr("lacks version 6 in the end")));
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("5 committed, 5 lost"), HasSubstr("lacks version 6 at the end")));
 }
 
 }  // namespace

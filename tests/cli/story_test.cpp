@@ -73,8 +73,10 @@ TEST_F(StoryOfAFailure, TellsWhatANewNodeLearnsAtOnceAndNotThatItKnowsNobody) {
   believe(kSecond, Kind::believes_dead, {1, 2, 3});
   believe(2 * kSecond, Kind::believes_alive, {1, 2, 3});
   believe(3 * kSecond, Kind::believes_dead, {2});
-  EXPECT_THAT(story(), HasSubstr("1s  node 9 is up again 2s  node 9 believes nodes 1, 2, 3 alive 3s  node 9 "
-                                 "believes node 2 dead"));
+  EXPECT_THAT(
+      story(),
+      HasSubstr(
+          "1s  node 9 is up again 2s  node 9 marks nodes 1, 2, 3 as alive 3s  node 9 marks node 2 as dead"));
 }
 
 TEST_F(StoryOfAFailure, CountsTheDroppedMessagesOfManySendersTogether) {
@@ -88,7 +90,7 @@ TEST_F(StoryOfAFailure, LeavesRoomForMessagesAmongManyWrites) {
   for (Version version = 2; version <= 100; ++version)
     story_.happened({.kind = measure::Event::Kind::learn, .version = version, .from = kInitiator});
   send(1, 9, 0, 0, false);
-  EXPECT_THAT(story(), HasSubstr("a client writes another version, 99 times"));
+  EXPECT_THAT(story(), HasSubstr("a client makes another write, 99 times"));
   EXPECT_THAT(story(), HasSubstr("node 9 sends"));
 }
 

@@ -253,7 +253,7 @@ TEST_F(Sweep, BadInputEndsWith64AndStartsNothing) {
   const std::vector<std::pair<std::vector<std::string>, std::string>> bad = {
       {{"--vary", "gossip.fanot=3,4"}, "did you mean \"fanout\"?"},
       {{"--vary", "gossip.fanout=3,3"}, "two rows have the same settings: gossip.fanout=3"},
-      {{"--loss", "0,2"}, "\"2\" is not a share"},
+      {{"--loss", "0,2"}, "\"2\" is not a fraction"},
       {{"--reference", "gossip.fanout=9"}, "no rows have this name"},
       {{"--repeat", "0"}, "--repeat"},
       {{"--json", store()}, "the output would replace it"},

@@ -118,7 +118,7 @@ TEST(Up, ServesForeignClients) {
   EXPECT_EQ(ended.exit_code, 0);
   EXPECT_THAT(ended.err, HasSubstr("0 versions published, 0 committed"));
   EXPECT_THAT(ended.err, ::testing::ContainsRegex("Commit latency: min [0-9.]+[um]?s, p50 [0-9.]+[um]?s"));
-  EXPECT_THAT(ended.err, HasSubstr("(1 committed, 0 lost, including versions of outside clients)"));
+  EXPECT_THAT(ended.err, HasSubstr("(1 committed, 0 lost, including versions of external clients)"));
 }
 
 /// How many nodes it starts.
@@ -168,7 +168,7 @@ TEST(Up, HasNoEnd) {
   up.wait_for("Sending version 6");
   const Ended ended = interrupt(up);
   EXPECT_EQ(ended.exit_code, 0);
-  EXPECT_THAT(ended.err, HasSubstr("it.toml: up does not judge the expectations of this scenario"));
+  EXPECT_THAT(ended.err, HasSubstr("it.toml: up does not check the expectations of this scenario"));
 }
 
 TEST(Up, EndsWithItsReader) {

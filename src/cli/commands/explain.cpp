@@ -129,9 +129,8 @@ std::string where_any_fails(const questions::OtherSeeds& looked, bool has_versio
   if (!looked.loses)
     return has_versions
                ? fmt::format("no version is lost; the next {} seeds lose none either\n", looked.seeds)
-               : fmt::format(
-                     "nothing goes wrong; in the next {} seeds, too, all beliefs are right in the end\n",
-                     looked.seeds);
+               : fmt::format("nothing goes wrong; in the next {} seeds, too, membership converges\n",
+                             looked.seeds);
   Overrides with_seed = options.overrides;
   with_seed.seed = looked.loses;
   return fmt::format("{}: {} explain {}{}\n",
@@ -174,7 +173,7 @@ void say_failures(const questions::Explanation& found, const ExplainOptions& opt
     outputs.say_line((all_arrive ? "no version is lost, but " : "") + failure.text());
   if (found.cause) say_cause(*found.cause, outputs);
   if (found.has_real_time)
-    outputs.say_line("in real time no run reproduces exactly: some differences are only chance");
+    outputs.say_line("in real time no run reproduces exactly: some differences are random");
 }
 
 int explain(const ExplainOptions& options) {
@@ -203,7 +202,8 @@ int explain(const ExplainOptions& options) {
 void add_explain(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<ExplainOptions>();
   CLI::App& command = *app.add_subcommand(
-      "explain", "Tell why versions were lost or an expectation fails, and what would have helped");
+      "explain",
+      "Explain why versions or writes were lost or an expectation fails, and what would have helped");
   command.add_option("scenario", options->path, "A scenario file")->type_name("FILE")->required();
   command
       .add_option("--version", options->version,

@@ -30,7 +30,7 @@
 namespace hearsay::cli {
 namespace {
 
-constexpr std::string_view kScenario = R"(# A scenario of Hearsay. Run it:
+constexpr std::string_view kScenario = R"(# A Hearsay scenario. Run it:
 #     {0} run {1}
 # All faults and protocols:
 #     {0} list faults
@@ -57,8 +57,8 @@ interval = "100ms"
 deadline = "5s"                # a version not committed by then is lost
 
 # [run]
-# warmup = "500ms"             # faults without "at" open after this time,
-# settle = "500ms"             # and close this long before publishing ends
+# warmup = "500ms"             # faults without "at" start after this time,
+# settle = "500ms"             # and end this long before publishing ends
 
 [[fault]]
 name = "loss"
@@ -66,9 +66,9 @@ kind = "drop"
 probability = "20%"
 # from = "0..3"                # senders: "*", "initiator", 3, "0..9", [1, 4],
 #                              # {{ count = 2 }}, {{ share = "10%" }}, "edge"
-# at = "1s"                    # opens 1 s after the start
-# for = "500ms"                # closes again; or until = "1500ms"; default:
-#                              # stays open until the run settles
+# at = "1s"                    # starts 1 s into the run
+# for = "500ms"                # then ends; or until = "1500ms"; default:
+#                              # lasts until the run settles
 # limit = 100                  # hits at most 100 messages
 # ramp = {{ from = "0%", to = "50%", over = "2s" }}   # a probability that grows
 
@@ -90,8 +90,8 @@ that = "coverage >= 95%"       # nodes that have a version, on average
 constexpr std::string_view kOwnGossip =
     R"([gossip]                       # for Serf or Consul, start from: init --like
 protocol = "push"
-fanout = 3                     # random nodes that a node tells in a round
-rounds = 5                     # rounds in which a node sends a version on
+fanout = 3                     # random peers that a node sends to in a round
+rounds = 5                     # rounds in which a node forwards a version
 interval = "100ms"
 )";
 
@@ -205,9 +205,9 @@ void add_init(CLI::App& app, int&) {
   std::vector<std::string> presets;
   for (const Preset& preset : protocol::presets()) presets.emplace_back(preset.name);
   command
-      .add_option(
-          "--like", options->like,
-          fmt::format("Write a scenario with the model of this program: {}", fmt::join(presets, ", ")))
+      .add_option("--like", options->like,
+                  fmt::format("Write a scenario with the built-in protocol that simulates this program: {}",
+                              fmt::join(presets, ", ")))
       ->type_name("PRESET")
       ->transform(CLI::IsMember(presets, CLI::ignore_case).description(""))
       ->excludes(node);

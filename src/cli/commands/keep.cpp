@@ -46,8 +46,9 @@ scenario::Scenario load_program(const std::string& path) {
     throw InputError(path + ": is a folder; keep needs one file here");
   scenario::Scenario loaded = load({path}, std::vector<std::string>()).front();
   if (loaded.programs.command.empty())
-    throw InputError(path +
-                     ": has no [nodes]; keep is for failures of programs, and `shrink` for those of models");
+    throw InputError(
+        path +
+        ": has no [nodes]; keep is for failures of programs, and `shrink` for those of built-in protocols");
   return loaded;
 }
 
@@ -118,8 +119,8 @@ class Keeper {
       complain(fmt::format("interrupted; {} is written, but not checked\n", path_.string()));
       return kInterrupted;
     }
-    write(about + as_comment(fmt::format("Before the fix, {} of its {} runs failed so.", strength->showing,
-                                         strength->runs)),
+    write(about + as_comment(fmt::format("Before the fix, {} of its {} runs failed this way.",
+                                         strength->showing, strength->runs)),
           strength->runs);
     tell_result(signature, *strength);
     return strength->showing > 0 ? kPass : kInconclusive;

@@ -167,14 +167,15 @@ int merge_parts(MergeOptions options, const std::string& program) {
 
 void add_merge(CLI::App& app, int& exit_code, const std::string& program) {
   auto options = std::make_shared<MergeOptions>();
-  CLI::App& command =
-      *app.add_subcommand("merge", "Join the parts of a sweep or a search, and remember nights");
+  CLI::App& command = *app.add_subcommand(
+      "merge", "Merge the parts of a sweep or a search, and keep a history of nightly searches");
   command
       .add_option("parts", options->parts,
                   "The parts of one sweep or of one search, or what try --json wrote")
       ->type_name("FILE");
   command
-      .add_option("--store", options->store, "The file for all results. If it exists, it gets what it lacks")
+      .add_option("--store", options->store,
+                  "The file for all results. If it exists, the missing results are added")
       ->type_name("FILE");
   command
       .add_option("--nights", options->nights,

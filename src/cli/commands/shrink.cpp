@@ -50,7 +50,7 @@ int shrink(const ShrinkOptions& options) {
 void add_shrink(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<ShrinkOptions>();
   CLI::App& command = *app.add_subcommand(
-      "shrink", "Find the smallest scenario that still fails in the same way, and tell what happens in it");
+      "shrink", "Find the smallest scenario that still fails in the same way, and show its timeline");
   command.add_option("scenario", options->path, "A scenario file that fails")->type_name("FILE")->required();
   options->overrides.add_simulated_to(command);
   options->overrides.add_loss_to(command);

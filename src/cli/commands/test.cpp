@@ -187,9 +187,8 @@ class Tests {
     const measure::Programs& found = outcome.programs.value();
     if (found.cut_short && checks::mistakes_in(found).empty())
       return give_up(
-          fmt::format("the nodes work more than Hearsay can follow, and had sent {} messages when "
-                      "it gave up. Do they answer answers? To go on, add --print-scenario, raise the "
-                      "budget in that scenario, and run it.",
+          fmt::format("the nodes exceeded the budget of the run after {} messages. Do they reply to replies? "
+                      "To continue, add --print-scenario, raise the budget in that scenario, and run it.",
                       outcome.messages.sent + found.service_messages));
     tried_.figures = found.maelstrom;
     outputs_.say(table_of(test_, found.maelstrom) + '\n');
@@ -329,16 +328,16 @@ void add_test(CLI::App& app, int& exit_code) {
       ->check(CLI::IsMember({"constant", "uniform", "exponential"}));
   add("--topology", test.topology, "TEXT", "Default: grid")
       ->check(CLI::IsMember({"grid", "line", "tree", "tree2", "tree3", "tree4", "total"}));
-  add("--nemesis", options->nemesis, "TEXT", "Cut the network in random ways, and heal it again")
+  add("--nemesis", options->nemesis, "TEXT", "Start and heal random network partitions")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->check(CLI::IsMember({"partition"}));
   add("--nemesis-interval", test.nemesis_interval, "SECONDS",
-      "The mean time until it cuts or heals; default: 10")
+      "The mean time until a partition starts or heals; default: 10")
       ->check(number_from(.001, 86'400));
   add("--availability", options->availability, "SHARE",
-      "The share of operations that must succeed, or total");
-  add("--test-count", options->count, "N", "Test so many seeds, until one fails")
+      "The fraction of operations that must succeed, or total");
+  add("--test-count", options->count, "N", "Test this many seeds, until one fails")
       ->check(number_from(1, 10'000));
   command.add_flag("--log-stderr", options->log_stderr, "Print what the nodes wrote to standard error");
   add("--seed", test.seed, "N", "Another seed generates other operations and partitions; default: 1");

@@ -242,8 +242,10 @@ scenario::Scenario read(const UpOptions& options) {
   for (const Flag& flag : short_ones) settings.push_back(flag.setting);
   const std::vector<Flag> beneath = beneath_the_file();
   try {
-    return options.file.empty() ? scenario::read_text(text_of(beneath), kBeneath, endless(), settings)
-                                : scenario::read(options.file, endless(), settings, text_of(beneath));
+    if (!options.file.empty()) return scenario::read(options.file, endless(), settings, text_of(beneath));
+    scenario::Scenario built_in = scenario::read_text(text_of(beneath), kBeneath, endless(), settings);
+    if (built_in.name == kBeneath) built_in.name = "live cluster";
+    return built_in;
   } catch (const InputError& error) {
     throw InputError(as_typed(error.problems(), short_ones, beneath));
   }
@@ -318,7 +320,7 @@ std::string latency_summary(const measure::CommitLatencies& latencies, bool has_
   }
   return fmt::format("Commit latency: {} ({} committed, {} lost{})\n", fmt::join(quantiles, ", "),
                      latencies.committed(), latencies.lost(),
-                     has_outsiders ? ", including versions of outside clients" : "");
+                     has_outsiders ? ", including versions of external clients" : "");
 }
 
 void up(const UpOptions& options) {
@@ -331,7 +333,7 @@ void up(const UpOptions& options) {
   const scenario::Scenario scenario = read(options);
   runner::validate(scenario);
   if (!scenario.expectations.empty())
-    complain(fmt::format("{}: up does not judge the expectations of this scenario\n", scenario.file));
+    complain(fmt::format("{}: up does not check the expectations of this scenario\n", scenario.file));
   runner::catch_interrupts();
   Printer printer(scenario.cluster.commit == scenario::CommitRule::all);
   page::Recorder recorder(printer, scenario.cluster.nodes);
@@ -359,7 +361,7 @@ void add_up(CLI::App& app, int&) {
   command.add_option("--start-port", options->start_port,
                      "Node i listens on this port + i; 0: free ports (default: 8000, or START_PORT)");
   command.add_option("--fanout", options->fanout,
-                     "Nodes that a node tells at a time (default: 3, or NUM_NODES_TO_SEND)");
+                     "Fanout: peers that a node sends to in a round (default: 3, or NUM_NODES_TO_SEND)");
   add_duration(command, "--interval", options->interval,
                "Time between versions (default: 1s, or SEND_INTERVAL in seconds)");
   command.add_option("--seed", options->overrides.seed, "The seed")
@@ -369,7 +371,7 @@ void add_up(CLI::App& app, int&) {
   command
       .add_option(
           "--control", options->control,
-          "The address of the page, and of changes over HTTP, such as 127.0.0.1:9000; default: a free port")
+          "The address of the dashboard and the control API, such as 127.0.0.1:9000; default: a free port")
       ->type_name("ADDRESS");
   CLI::Option* token = command.add_option(
       "--control-token", options->token,

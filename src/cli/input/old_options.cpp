@@ -34,7 +34,7 @@ constexpr std::string_view kSlowMachine =
 constexpr std::array kOldWords = std::to_array<OldWord>({
     {"run", "--max-runs", OldWord::Takes::runs, ""},
     {"run", "--plan", OldWord::Takes::nothing,
-     "only validates, as --dry-run does: a result that is not sure says how many more runs it needs"},
+     "only validates, as --dry-run does: an inconclusive result says how many more runs it needs"},
     {"run", "--alpha", OldWord::Takes::share,
      "has no effect: good rates fail at most once in 1,000 commands"},
     {"run", "--max-lag", OldWord::Takes::duration, kSlowMachine},
@@ -59,7 +59,7 @@ void take_old_value(const OldWord& word, const std::string& text, OldOptions& ol
       parse_share(text) || (CLI::detail::lexical_cast(text, number) && number >= 0 && number <= 1);
   if (word.takes == OldWord::Takes::runs) old.max_runs = runs_of(name, text);
   if (word.takes == OldWord::Takes::share && !is_share)
-    throw CLI::ValidationError(name, "takes a share from 0 to 1 or from 0% to 100%");
+    throw CLI::ValidationError(name, "takes a fraction from 0 to 1 or from 0% to 100%");
   if (word.takes == OldWord::Takes::duration && !parse_duration(text))
     throw CLI::ValidationError(name, "takes a duration, such as 20ms");
   if (word.takes == OldWord::Takes::nothing) old.plan = true;

@@ -41,8 +41,8 @@ Axis parse_loss(const std::string& text) {
   Axis axis{kLossKey, parse_values(text, what)};
   for (const std::string& value : axis.values)
     if (!parse_share(value))
-      fail({what}, fmt::format("{} is not a share; write shares from 0 to 1 or from 0% to 100%, "
-                               "such as 0,10%,50% or 0..70%:10%",
+      fail({what}, fmt::format("{} is not a fraction; write values from 0 to 1 or from 0% to 100%, such as "
+                               "0,10%,50% or 0..70%:10%",
                                quote(value)));
   return axis;
 }

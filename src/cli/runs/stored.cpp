@@ -58,9 +58,8 @@ std::optional<std::string> keep_presets_of(const store::Plan& plan, std::vector<
     if (!questions::uses_preset(row.scenario)) continue;
     questions::use_earlier_preset(row.scenario);
     told =
-        "This store began without today's model of Serf and Consul. So `like` means the simpler protocol "
-        "swim in "
-        "all rows. For today's model, sweep with another --store.";
+        "This store began without today's built-in protocol for Serf and Consul. So `like` means the simpler "
+        "protocol swim in all rows. For today's protocol, sweep with another --store.";
   }
   return told;
 }

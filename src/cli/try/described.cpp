@@ -35,9 +35,9 @@ questions::Subject subject_of_description(const scenario::Scenario& scenario) {
 questions::Subject subject_of_file(const std::string& path, const std::vector<std::string>& settings) {
   const scenario::Scenario scenario = load({own_or_example(path)}, settings).front();
   if (scenario.programs.command.empty())
-    throw InputError(
-        fmt::format("{0} has no [nodes], so there is no program to try; to run its model: {1} run {0}",
-                    shell_word(path), program_name()));
+    throw InputError(fmt::format(
+        "{0} has no [nodes], so there is no program to try; to run its built-in protocol: {1} run {0}",
+        shell_word(path), program_name()));
   return subject_of_description(scenario);
 }
 

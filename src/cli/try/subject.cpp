@@ -142,7 +142,7 @@ bool add_old_release(Probed& probed, bool is_described, const SubjectOptions& op
     if (const std::vector<std::string_view> keys = keys_that_do_not_count(*old, subject); !keys.empty())
       tell(
           fmt::format("--from: the old description differs in {}. That does not count: the new description "
-                      "says how all nodes are asked and judged\n",
+                      "says how all nodes are queried and checked\n",
                       listed(keys, "and")));
     probed.files.insert(probed.files.end(), old->file.files.begin(), old->file.files.end());
   } else if (old) {
