@@ -32,7 +32,7 @@ void World::asserted_too_much(NodeId node, const std::string& limit) {
   found_.cannot_judge(checks::kViolations,
                       fmt::format("some assertions of node {} were not read, since {}", node, limit));
   history_.add(
-      measure::Finding{.text = fmt::format("not judged: some assertions of node {}, since {}", node, limit),
+      measure::Finding{.text = fmt::format("not checked: some assertions of node {}, since {}", node, limit),
                        .flaw = checks::kUnreadAssertion,
                        .node = node});
 }

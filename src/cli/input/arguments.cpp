@@ -106,7 +106,7 @@ void Overrides::add_simulated_to(CLI::App& command) {
 void Overrides::add_loss_to(CLI::App& command) {
   const auto take = [this](const std::string& text) {
     if (!parse_share(text))
-      throw CLI::ValidationError("--loss", "takes a share from 0 to 1 or from 0% to 100%, such as 30%");
+      throw CLI::ValidationError("--loss", "takes a percentage from 0 to 1 or from 0% to 100%, such as 30%");
     loss = text;
   };
   command

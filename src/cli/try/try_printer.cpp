@@ -231,7 +231,7 @@ int TryPrinter::conclude(const questions::Trial& trial) {
   print_new(tried.summary.lines);
   if (trial.loss && !runner::interrupted())
     print_loss(*trial.loss, command_to_repeat(trial.loss->row), outputs_);
-  const bool is_by_clock = options_.time && trial.has_virtual_time && !part_.has_stopped;
+  const bool is_by_clock = options_.time && trial.has_virtual_time && !part_.has_stopped && (part_.rounds > 0 || options_.only.empty());
   outputs_.say(
       report::summary_of(tried.summary, outputs_.style(),
                          {.repeat = is_by_clock ? command_of_search(part_.rounds) : "",

@@ -92,6 +92,9 @@ std::string title_of(const measure::Finding& finding) {
   const Figure* const figure = figure_named(finding.figure);
   if (figure == nullptr) return "A warning: " + finding.flaw.kind;
   if (finding.flaw.kind == kNeverJoins.kind) return fmt::format("Node {} never joins", finding.node);
+  if (finding.flaw.kind == kNeverMerges.kind) return "The cluster stays split after the faults";
+  if (finding.flaw.kind == kCrash.kind) return fmt::format("Node {} crashes", finding.node);
+  if (finding.flaw.kind == kHang.kind) return fmt::format("Node {} hangs", finding.node);
   const bool lacks_version = figure->story == Figure::Story::version && finding.version == 0;
   const std::string title =
       fmt::format(fmt::runtime(lacks_version ? "Node {node} ends with a wrong result" : figure->title),
@@ -104,7 +107,7 @@ std::string_view why_not(const Figure& figure, const scenario::Scenario& scenari
   for (const Kind& kind : kinds())
     if (std::ranges::count(kind.figures, figure.name, &Figure::name) > 0 && !applies(kind, scenario))
       return figure.is_loss && scenario::is_map(scenario)
-                 ? "a map overwrites its versions; \"converged\" and \"undone == 0\" say that none is lost"
+                 ? "a map overwrites its values; \"converged\" and \"undone == 0\" say that none is lost"
                  : kind.needs;
   return "";
 }

@@ -222,7 +222,7 @@ void FixedRows::give_up(const Row& calm, const measure::Outcome& outcome) {
   recorder_.end_test(
       calm.name,
       {TestEnd::undecided,
-       fmt::format("not tested: the nodes do not come to rest, and sent {} messages in {} without faults; "
+       fmt::format("not tested: the nodes cause a traffic storm, and sent {} messages in {} without faults; "
                    "does a node answer each answer?",
                    outcome.messages.sent, format_duration(outcome.duration / kMillisecond * kMillisecond))});
 }

@@ -28,6 +28,14 @@ constexpr std::string_view kLegend =
     "larger than allowed. A gain in commits or latency justifies up to three times the traffic. A mean or a "
     "tail that is three times worse never passes.";
 
+/// `name` stays as it is, since CI systems know the cases of JUnit by it.
+std::string plain_name(const Change& change) {
+  const checks::Figure* const figure = checks::figure_named(change.subject);
+  if (change.of == Change::Of::messages) return "messages per run";
+  if (figure == nullptr || figure->counts_findings() || change.of == Change::Of::finding) return name(change);
+  return fmt::format("{} ({})", figure->plain, figure->name);
+}
+
 /// "-0.77 pt" or "+66%". It is empty if the two values have no such difference.
 std::string size_of(const Change& change) {
   const auto never = static_cast<double>(kNever);
@@ -92,7 +100,7 @@ Table table_of(const std::vector<Change>& changes, const TextStyle& style) {
                {"allowed", Align::right, 2},
                {"", Align::left}});
   for (const Change& change : changes)
-    table.add({printable(name(change)), shown_value(change, change.before), shown_value(change, change.now),
+    table.add({printable(plain_name(change)), shown_value(change, change.before), shown_value(change, change.now),
                size_of(change), allowance_of(change), remark_on(change, style)});
   return table;
 }
@@ -180,7 +188,7 @@ const Change* most_telling(const std::vector<Change>& changes) {
 
 std::string worst_runs(const Change& change) {
   const std::string_view size = change.is_outsized ? " is several times worse in some runs" : "";
-  return fmt::format("{}{}: the worst {} {}", name(change), change.worse ? "" : size,
+  return fmt::format("{}{}: the worst {} {}", plain_name(change), change.worse ? "" : size,
                      change.seeds.size() == 1 ? "run has the seed" : "runs have the seeds",
                      fmt::join(change.seeds, ", "));
 }

@@ -205,7 +205,7 @@ void add_checks(const measure::Programs& programs, const scenario::Scenario& sce
     if (const std::optional<measure::Tally> per = programs.tally_of(figure->per))
       text +=
           " in " + rounded_duration(figure->total == checks::Figure::Total::mean ? per->greatest : per->sum);
-    if (!text.empty()) table.add({capitalized(std::string(figure->label)), text});
+    if (!text.empty()) table.add({capitalized(std::string(figure->plain)), text});
   }
 }
 
