@@ -1,0 +1,125 @@
+// What a run could not see is not judged, and what never happened is no success.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <optional>
+
+#include "programs/checks/beliefs.hpp"
+#include "programs/checks/kinds.hpp"
+#include "tests/checks/written.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+class UnseenIsNoPass : public ::testing::Test {
+ protected:
+  using What = history::NodeChange::What;
+
+  UnseenIsNoPass() { scenario_.faults.emplace_back().name = "fault"; }
+
+  scenario::Server& server() { return scenario_.programs.server.value(); }
+
+  /// The first `nodes` nodes see each other.
+  static void introduce(Written& run, NodeId nodes) {
+    for (NodeId node = 0; node < nodes; ++node)
+      for (NodeId about = 0; about < nodes; ++about) run.add(history::Belief{0, node, about, true});
+    run.add(history::Step{0});
+  }
+
+  scenario::Scenario scenario_ = written_server();
+};
+
+TEST_F(UnseenIsNoPass, TrafficBesideADeadNodeIsNotJudged) {
+  for (const bool dies : {false, true}) {
+    Written run(scenario_);
+    if (dies) run.add(history::NodeChange{kSecond, 2, What::killed, 1, true});
+    const measure::Programs found = run.end();
+    EXPECT_EQ(found.tally_of(kRestless).has_value(), !dies);
+    EXPECT_EQ(found.unjudged.contains(kRestless), dies);
+  }
+}
+
+TEST_F(UnseenIsNoPass, LastWritesThatTheBudgetCutsShortAreNotJudged) {
+  using history::Operation;
+  scenario_.publish.versions = 1;
+  for (const bool is_cut_short : {false, true}) {
+    Written run(scenario_);
+    run.read_all(2 * kSecond, {run.write(kSecond, 0)});
+    run.conclude();
+    run.add(history::PhaseChange{.at = kMinute, .phase = history::Phase::after, .writers = 3});
+    run.add(Operation{.function = Operation::Function::write,
+                      .node = 0,
+                      .purpose = history::Purpose::after,
+                      .result = Operation::Result::ok});
+    run.found().cut_short = is_cut_short;
+    EXPECT_EQ(run.finish().tally_of("read_only").has_value(), !is_cut_short);
+  }
+}
+
+TEST_F(UnseenIsNoPass, AnInvariantWithAlwaysIsNotJudgedOnceANodeFallsSilent) {
+  server().invariants["whole"].is_always = true;
+  for (const bool answers_again : {false, true}) {
+    Written run(scenario_);
+    for (NodeId node = 0; node < 3; ++node) run.add(history::Inquiry{kSecond, node, "whole", true});
+    run.add(history::Inquiry{9 * kSecond, 1, "whole", std::nullopt, "", "no answer"});
+    if (answers_again) run.add(history::Inquiry{20 * kSecond, 1, "whole", true});
+    EXPECT_EQ(run.end().tally_of(kBreaches).has_value(), answers_again);
+  }
+}
+
+TEST_F(UnseenIsNoPass, WritesThatClientsNeverSentCountAsRefused) {
+  scenario_.publish.versions = 1'000;
+  Written run(scenario_);
+  run.read_all(3 * kSecond, {run.write(kSecond, 0), run.write(2 * kSecond, 1)});
+  const measure::Programs found = run.end();
+  EXPECT_EQ(found.tally_of(kRefused).value().count, 1'000U);
+  EXPECT_EQ(found.tally_of(kRefused).value().sum, 998);
+  EXPECT_EQ(found.unanswered, 998U);
+}
+
+TEST_F(UnseenIsNoPass, OnlyALogLeavesTheBeliefsOfARestartedNodeUnknown) {
+  for (const Duration every : {Duration{0}, kSecond}) {
+    server().members = scenario::Ask{.every = every};
+    Written run(scenario_);
+    introduce(run, 3);
+    for (const What what : {What::killed, What::starts, What::ready})
+      run.add(history::NodeChange{kSecond, 2, what, 1});
+    run.add(history::Step{kSecond});
+    EXPECT_EQ(run.end().count_of(kMistaken) > 0, every > 0);
+  }
+}
+
+TEST_F(UnseenIsNoPass, AJoinThatAPausedNodeNeverSeesIsInfinitelyLong) {
+  Beliefs beliefs(3);
+  for (NodeId node = 0; node < 2; ++node) {
+    beliefs.ready(node, 0);
+    beliefs.believes(node, 1 - node, true, 0);
+  }
+  beliefs.set_absent(2);
+  beliefs.begin();
+  beliefs.restarted(2, kSecond);
+  beliefs.ready(2, kSecond);
+  beliefs.set_paused(0, true, kSecond);
+  for (const NodeId about : {0U, 1U}) beliefs.believes(2, about, true, 2 * kSecond);
+  beliefs.believes(1, 2, true, 2 * kSecond);
+  beliefs.look(2 * kSecond);
+  beliefs.set_paused(0, false, 3 * kSecond);
+  beliefs.look(3 * kSecond);
+  measure::Programs found;
+  beliefs.conclude(history::Outages(3, {}), {}, kMinute, found);
+  EXPECT_EQ(found.measure(kJoining).greatest, kNever);
+}
+
+TEST_F(UnseenIsNoPass, AMissedDeathShowsOnlyInTheEnd) {
+  server().members = scenario::Ask{.every = kSecond};
+  Written run(scenario_);
+  introduce(run, 3);
+  run.add(history::NodeChange{5 * kSecond, 2, What::killed, 1, true});
+  const measure::Finding missed = run.end(kMinute).findings_of(kMistaken).at(0);
+  EXPECT_EQ(missed.at, 5 * kSecond);
+  EXPECT_EQ(shows_at(missed, kMinute), kMinute);
+}
+
+}  // namespace
+}  // namespace hearsay::checks
