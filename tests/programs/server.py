@@ -105,7 +105,7 @@ def answer(client, text):
             client.send(b"HTTP/1.0 200 OK\r\n\r\n" + body)
         elif head.startswith("PUT /moved "):
             client.send(b"HTTP/1.1 307 Moved\r\nLocation: /gossip\r\nContent-Length: 0\r\n\r\n")
-        elif head.startswith("GET /zipped "):
+        elif head.startswith("GET /zipped ") or "zips" in quirks and "Accept-Encoding: identity" not in head:
             client.send(b"HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 1\r\n\r\n1")
         elif head.startswith("GET /versions "):
             whole = b'{"node": 2, "versions": %s}' % str(sorted(versions)).encode()

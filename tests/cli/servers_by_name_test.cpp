@@ -1,0 +1,57 @@
+// Commands take the name of a known server, and the fixed tests take the seeds from a server's command.
+
+#include <gmock/gmock.h>
+
+#include <string>
+#include <utility>
+
+#include "tests/cli/single_runs.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ServersByName = SingleRuns;
+using SlowOutages = SingleRuns;
+using SlowRedis = SingleRuns;
+
+TEST_F(ServersByName, TryKnowsTheProgramBehindEachCommonName) {
+  for (const auto& [name, program] : {std::pair("redis", "redis-server"), std::pair("nats", "nats-server"),
+                                      std::pair("alertmanager", "prometheus-alertmanager")}) {
+    const Ended ended =
+        hearsay({"try", name}, {.environment = {"PATH=" + folder_.path("")}, .folder = folder_.path("")});
+    EXPECT_EQ(ended.exit_code, 69) << name;
+    EXPECT_THAT(ended.err, ::testing::HasSubstr(program));
+  }
+}
+
+TEST_F(ServersByName, CompareDropsThePacketsOfAKnownServer) {
+  const Ended ended = here({"compare", "serf", "--loss=0,20%", "--repeat=1", "--set=cluster.nodes=2",
+                            "--set=publish.versions=1", "--set=clients.quiet=2s", "--json=-"});
+  ASSERT_EQ(ended.exit_code, 0) << ended.err;
+  const Json rows = Json::parse(ended.out);
+  EXPECT_EQ(rows[0]["messages"]["dropped"], 0);
+  EXPECT_GT(rows[1]["messages"]["dropped"], 0);
+}
+
+// Only the first two of three nodes are named, so the test of seeds applies.
+TEST_F(SlowOutages, ACorrectServerPassesQuickRestartsAndTheOutageOfItsSeeds) {
+  std::string description = server("open", kMembers);
+  description.replace(description.find("{peers}"), 7, "127.0.1.1,127.0.1.2");
+  const Json result = result_of(description, {"--only=seeds down", "--only=double restart"}, "try");
+  EXPECT_EQ(result["verdict"], "pass") << result["rows"];
+  EXPECT_EQ(result["tested"]["faults"]["kill"], 2);
+}
+
+// The partition cuts the handshake of the newcomer. No request of the description may mend that.
+TEST_F(SlowRedis, FailsAOneSidedJoinAlsoAfterAReset) {
+  const Json result = once(
+      "extends = 'redis'\ncluster.nodes = 5\nnetwork.latency = '50ms'\nclients.quiet = '20s'\n"
+      "publish = { versions = 0, deadline = '5s' }\nnodes.values.timeout = 3000\nexpect = []\n" +
+      fault("reset", "action", "do = 'reset-hard'\nnodes = 3\nat = '1s'") +
+      fault("late", "join", "nodes = 4\nat = '10s'") +
+      fault("cut", "partition", "between = [4, '*']\nat = '10270ms'\nfor = '10s'"));
+  EXPECT_THAT(kinds_in(result), ::testing::Contains("never-joins"));
+}
+
+}  // namespace
+}  // namespace hearsay::cli
