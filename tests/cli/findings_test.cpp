@@ -18,7 +18,7 @@ using ::testing::Not;
 class Findings : public WithServers {
  protected:
   /// Each node logs a free port. It asks its peer each second, and waits for the answer without a timeout.
-  std::string asking_nodes() const {
+  std::string asking_nodes(const std::string& wait = "pass") const {
     folder_.write("asks.py", R"(
 import _thread, socket, sys, time
 print(socket.create_server(("", 0)).getsockname()[1])
@@ -34,6 +34,7 @@ while True:
     try:
         with socket.create_connection((sys.argv[1], 8000)) as peer:
             peer.send(b"ping")
+            )" + wait + R"(
             peer.recv(9)
             print("up", sys.argv[1])
     except OSError:
@@ -43,6 +44,24 @@ while True:
            "command = 'python3 -S asks.py {peers}'\nmembers = { log = 'up (\\S+)', gone = 'down (\\S+)' }\n";
   }
 };
+
+TEST_F(Findings, AWaitInPollOrSelectIsNamedToo) {
+  for (const char* const wait : {"import select; select.select([peer], [], [])",
+                                 "import select; it = select.poll(); it.register(peer, 1); it.poll()"}) {
+    const nlohmann::json result =
+        result_of(asking_nodes(wait) + fault("freeze", "pause", "nodes = 1\nat = '1500ms'\nfor = '5s'") +
+                      fault("off", "power-off", "nodes = 1\nat = '5s'\nrestart_after = '5s'"),
+                  {"--repeat", "1"});
+    EXPECT_THAT(result.dump(), ::testing::ContainsRegex("Node 0 still waits .* port 8000 of node 1, since 2"))
+        << wait;
+  }
+}
+
+TEST_F(Findings, ASearchWithoutAnyRunIsNoPass) {
+  const nlohmann::json result = result_of(server("", kMembers), {"--only", "search", "--for", "0s"}, "try");
+  EXPECT_EQ(result["runs"], 0);
+  EXPECT_EQ(result["verdict"], "inconclusive");
+}
 
 TEST_F(Findings, ANodeThatWaitsForEverIsNamed_AndMachinesChooseDifferentFreePorts) {
   const nlohmann::json result =

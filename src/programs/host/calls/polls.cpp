@@ -71,7 +71,16 @@ void look_at_files(const Call& call, std::vector<pollfd>& files) {
   }
 }
 
+/// A call without a timeout has found nothing to read from this descriptor.
+void note_endless_wait(const Call& call, int descriptor) {
+  if (const std::shared_ptr<File> file = virtual_socket(call, descriptor)) file->socket->note_wait();
+}
+
 // ---- poll
+
+Nanos timeout_of_poll(const Call& call) {
+  return call.number() == SYS_poll ? timeout_in_milliseconds(call, 2) : timeout_in_timespec(call, 2);
+}
 
 /// Returns nothing if no file is ready, unless the call `ends` anyway.
 std::optional<Answer> look_for_poll(Call& call, bool ends) {
@@ -81,6 +90,9 @@ std::optional<Answer> look_for_poll(Call& call, bool ends) {
   look_at_files(call, files);
   const auto ready = std::ssize(files) - std::ranges::count(files, 0, &pollfd::revents);
   if (ready == 0 && !ends) {
+    if (timeout_of_poll(call) == kForever)
+      for (const pollfd& each : files)
+        if (each.fd >= 0 && (each.events & POLLIN) != 0) note_endless_wait(call, each.fd);
     if (!lets_signal_in(call)) return {};
     std::vector<int> descriptors;
     for (const pollfd& each : files)
@@ -94,8 +106,7 @@ std::optional<Answer> look_for_poll(Call& call, bool ends) {
 }
 
 Answer on_poll(Call& asked) {
-  const Nanos timeout =
-      asked.number() == SYS_poll ? timeout_in_milliseconds(asked, 2) : timeout_in_timespec(asked, 2);
+  const Nanos timeout = timeout_of_poll(asked);
   if (timeout < 0 || asked.argument(1) > kMostPolled) return Answer::give(-EINVAL);
   return asked.wait_for({.attempt = [](Call& call) { return look_for_poll(call, false); },
                          .on_timeout = [](Call& call) { return *look_for_poll(call, true); },
@@ -122,6 +133,7 @@ std::optional<Answer> look_for_select(Call& call, bool ends) {
   std::array<std::vector<std::uint64_t>, 3> sets;
   std::int64_t ready = 0;
   std::vector<int> descriptors;
+  std::vector<int> awaited;  // The call waits to read from these, without a timeout.
   for (std::size_t which = 0; which < 3; ++which) {
     const std::uint64_t address = call.argument(static_cast<int>(which) + 1);
     if (address == 0) continue;
@@ -138,8 +150,11 @@ std::optional<Answer> look_for_select(Call& call, bool ends) {
         ++ready;
       else
         set[number / 64] &= ~bit;
+      if (file && which == 0 && call.argument(4) == 0) awaited.push_back(static_cast<int>(number));
     }
   }
+  if (ready == 0)
+    for (const int descriptor : awaited) note_endless_wait(call, descriptor);
   if (ready == 0 && !ends && !lets_signal_in(call)) return {};
   tell_time_left(call);
   if (ready == 0 && !ends) return go_on_to_signal(call, descriptors);
