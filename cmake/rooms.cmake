@@ -1,9 +1,10 @@
-# Compiler settings, the libraries of Debian 12, and `room`, which makes one library of one folder.
+# Compiler settings, the libraries, and `room`, which makes one library of one folder.
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_FLAGS_RELEASE "-O3 -DNDEBUG")
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # There are none, and the scan would keep newer CMakes from unity builds.
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 
@@ -18,7 +19,7 @@ find_package(PkgConfig REQUIRED)
 find_package(fmt REQUIRED)
 find_package(tomlplusplus REQUIRED)
 find_package(CURL REQUIRED)
-find_package(Boost REQUIRED)
+find_package(Boost CONFIG REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(pugixml REQUIRED)
@@ -34,19 +35,25 @@ find_library(JQ jq REQUIRED)
 find_library(FYAML fyaml REQUIRED)
 find_library(ZSTD zstd REQUIRED)
 find_library(CRYPTO crypto REQUIRED)
-find_library(ARCHIVE libarchive.a REQUIRED) # The shared one would bring 35 MB of XML and ICU along.
+find_library(ARCHIVE NAMES libarchive.a archive REQUIRED) # The shared one brings 35 MB of XML and ICU along.
 find_library(HTTP_PARSER http_parser REQUIRED)
+find_path(RANDOM123_HEADERS Random123/philox.h REQUIRED)
+find_path(ROBIN_MAP_HEADERS tsl/robin_map.h REQUIRED)
 
 option(HEARSAY_FUZZ "Build the fuzzers; needs clang (preset asan)" OFF)
 option(HEARSAY_LINT "Leave out the tests that tools/lint-exempt lists" OFF)
 set(HEARSAY_UNUSED_ROOMS "" CACHE STRING "Rooms that no test of this preset needs")
 set(HEARSAY_SANITIZE "" CACHE STRING "Sanitizers to build with, as -fsanitize= takes them")
 
-# Everything that we compile: warnings are errors, and no compiler may fuse floating-point steps, since
-# a fused one rounds differently. A char has a sign on every processor.
+# For everything that we compile, no compiler may fuse floating-point steps, since a fused one rounds
+# differently. A char has a sign on every processor.
 add_library(hearsay_options INTERFACE)
 target_compile_options(hearsay_options INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion
-                       -Wnon-virtual-dtor -Wold-style-cast -Woverloaded-virtual -Werror -ffp-contract=off -fsigned-char)
+                       -Wnon-virtual-dtor -Wold-style-cast -Woverloaded-virtual -ffp-contract=off -fsigned-char)
+# Warnings are errors for the compilers of the gate. A new warning of another one must not stop a user's build.
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 22)\\.")
+  target_compile_options(hearsay_options INTERFACE -Werror)
+endif()
 target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-psabi>)
 # g++ 12 sees overlapping copies in string concatenations where there are none (GCC bug 105651).
 target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
@@ -57,6 +64,7 @@ target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno
 # clang blames our code for a deprecated function that the std::stable_sort of g++ 12 calls.
 target_compile_options(hearsay_options INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
 target_include_directories(hearsay_options INTERFACE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR})
+target_include_directories(hearsay_options SYSTEM INTERFACE ${RANDOM123_HEADERS} ${ROBIN_MAP_HEADERS})
 if(HEARSAY_SANITIZE)
   target_compile_options(hearsay_options INTERFACE -fsanitize=${HEARSAY_SANITIZE}
                          -fno-sanitize-recover=all -fno-omit-frame-pointer)

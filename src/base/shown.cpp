@@ -1,6 +1,7 @@
 #include "base/shown.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <span>
 

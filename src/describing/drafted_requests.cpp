@@ -1,6 +1,7 @@
 #include "describing/drafted_requests.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

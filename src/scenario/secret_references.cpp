@@ -1,6 +1,7 @@
 #include "scenario/secret_references.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>

@@ -1,6 +1,7 @@
 #include "scenario/secrets.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>

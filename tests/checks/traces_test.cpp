@@ -1,6 +1,7 @@
 // The files in crashes/ and reports/ are what small programs have really printed.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,6 +1,7 @@
 // What a hostile or careless user writes: always exit code 64, a clear error, and nothing started.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,6 +1,7 @@
 #include "tests/sim/told.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

@@ -1,6 +1,7 @@
 // `hearsay explain`: why versions were lost, and what would have saved them.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

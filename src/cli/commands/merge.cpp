@@ -1,6 +1,7 @@
 // `hearsay merge`: joins the parts of a sweep, or of a search.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <sys/stat.h>
 #include <algorithm>

@@ -1,6 +1,7 @@
 // `hearsay test`: takes the command line of `maelstrom test`, and prints Maelstrom's figures and verdict.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>

@@ -1,6 +1,7 @@
 #include "cli/input/notices.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>

@@ -1,6 +1,7 @@
 #include "cli/input/shell_command.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>

@@ -1,6 +1,7 @@
 #include "cli/output/kept_run.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstddef>

@@ -1,6 +1,7 @@
 #include "cli/output/program_version.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <xxhash.h>
 
 #include <algorithm>

@@ -1,6 +1,7 @@
 #include "cli/runs/rows.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <optional>

@@ -1,6 +1,7 @@
 #include "cli/try/try_printer.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -231,7 +232,8 @@ int TryPrinter::conclude(const questions::Trial& trial) {
   print_new(tried.summary.lines);
   if (trial.loss && !runner::interrupted())
     print_loss(*trial.loss, command_to_repeat(trial.loss->row), outputs_);
-  const bool is_by_clock = options_.time && trial.has_virtual_time && !part_.has_stopped && (part_.rounds > 0 || options_.only.empty());
+  const bool is_by_clock = options_.time && trial.has_virtual_time && !part_.has_stopped &&
+                           (part_.rounds > 0 || options_.only.empty());
   outputs_.say(
       report::summary_of(tried.summary, outputs_.style(),
                          {.repeat = is_by_clock ? command_of_search(part_.rounds) : "",

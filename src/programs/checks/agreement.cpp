@@ -1,6 +1,7 @@
 // In the end, all nodes that are up and get the same request for `agree` give the same matches.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,7 @@
 #include "programs/checks/key_story.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>

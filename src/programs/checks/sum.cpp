@@ -1,6 +1,7 @@
 // In the end, every node of a counter must have the sum of all acknowledged adds, and perhaps of some others.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

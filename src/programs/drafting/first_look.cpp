@@ -1,6 +1,7 @@
 #include "programs/drafting/first_look.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <csignal>
 
 #include <algorithm>

@@ -1,6 +1,7 @@
 #include "programs/drafting/line_patterns.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>

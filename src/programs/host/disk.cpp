@@ -1,6 +1,7 @@
 #include "programs/host/disk.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <system_error>

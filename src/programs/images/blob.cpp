@@ -2,6 +2,7 @@
 
 #include <archive.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <openssl/evp.h>
 
 #include <algorithm>

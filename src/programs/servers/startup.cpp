@@ -1,6 +1,7 @@
 #include "programs/servers/startup.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>

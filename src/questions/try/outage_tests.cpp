@@ -1,6 +1,7 @@
 // The table of tests in which nodes go down: which ones, in which way, when, for how long, and what follows.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

@@ -2,6 +2,7 @@
 // than that of a small program. So faults last longer, and there are fewer runs.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,8 @@
 #include "results/record/files.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <array>
 #include <limits>
 #include <utility>

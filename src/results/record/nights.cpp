@@ -1,6 +1,7 @@
 #include "results/record/nights.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>

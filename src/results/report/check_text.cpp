@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <tuple>
@@ -100,8 +101,9 @@ Table table_of(const std::vector<Change>& changes, const TextStyle& style) {
                {"allowed", Align::right, 2},
                {"", Align::left}});
   for (const Change& change : changes)
-    table.add({printable(plain_name(change)), shown_value(change, change.before), shown_value(change, change.now),
-               size_of(change), allowance_of(change), remark_on(change, style)});
+    table.add({printable(plain_name(change)), shown_value(change, change.before),
+               shown_value(change, change.now), size_of(change), allowance_of(change),
+               remark_on(change, style)});
   return table;
 }
 

@@ -1,6 +1,7 @@
 #include "results/report/comparison_cells.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -232,7 +233,8 @@ std::vector<Table::Column> columns(const Comparison& comparison, const LossLegen
                            {"per version", Align::right, rank("messages.sent", has_figures ? 9 : 2)},
                            {"difference", Align::right, has_figures ? 7 : 5}});
   for (const checks::Figure* figure : figures_in(comparison))
-    all.push_back({std::string(figure->is_traffic || figure->in_row.empty() ? figure->label : figure->plain), Align::right, rank(figure->name, figure->rank)});
+    all.push_back({std::string(figure->is_traffic || figure->in_row.empty() ? figure->label : figure->plain),
+                   Align::right, rank(figure->name, figure->rank)});
   all.push_back({"", Align::left});
   return all;
 }

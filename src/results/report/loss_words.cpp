@@ -1,6 +1,7 @@
 #include "results/report/loss_words.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

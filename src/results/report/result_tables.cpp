@@ -1,6 +1,7 @@
 #include "results/report/result_tables.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <map>
 

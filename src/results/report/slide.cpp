@@ -1,6 +1,7 @@
 #include "results/report/slide.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

@@ -1,6 +1,7 @@
 #include "results/report/test_suite.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <utility>
 

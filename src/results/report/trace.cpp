@@ -1,6 +1,8 @@
 #include "results/report/trace.hpp"
 
 #include <fmt/compile.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cerrno>

@@ -1,6 +1,7 @@
 // What `try` and `merge` print of a search.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,7 @@
 #include "scenario/declared/listed.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

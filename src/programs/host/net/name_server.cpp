@@ -4,6 +4,7 @@
 #define HAVE_STDBOOL_H 1
 #include <arpa/inet.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <ldns/ldns.h>
 
 #include <algorithm>

@@ -1,6 +1,7 @@
 #include "programs/host/calls/network/interfaces.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <net/if.h>
 #include <net/if_arp.h>
 #include <netinet/in.h>
