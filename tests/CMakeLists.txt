@@ -53,8 +53,9 @@ function(tests room)
 endfunction()
 
 # tools/test runs the tests without a label. .ci/run adds those with `gate`, and .ci/release those with `slow`.
-# These cost most, and a quicker test of each kind exists, so they are `slow`.
-set(slow PapersStatistics.* ExactnessStatistics.WithTheShortestDeadline* All/PushLiveStatistics.*
+# These cost most, and a quicker test of each kind exists, so they are `slow`. So is each suite whose
+# name is Slow and a further word.
+set(slow Slow?*.* PapersStatistics.* ExactnessStatistics.WithTheShortestDeadline* All/PushLiveStatistics.*
          LimitTest.StatisticsOfCoverage* ShippedChanges.* KnownFailures.EachSignature* TryCommand.PrintsACommandThatRepeats*
          TwentyMoments/*/1 TwentyMoments/*/2 TwentyMoments/*/3 KeptFailures.OfAShardOutlast* MuchWork.IsNoHang*
          Membership.LimitSaysHowMuchLoss* Turns.ShowARace* TryWithServers.PassesACorrectNodeOfSwim*
@@ -181,9 +182,12 @@ endif()
 
 # One run of each real server that Debian has, from the description that comes with Hearsay.
 if(NOT HEARSAY_SANITIZE)
-  foreach(server serf redis sentinel nats alertmanager)
-    add_test(NAME servers/${server} COMMAND hearsay run ${server} --repeat 1)
-    set_tests_properties(servers/${server} PROPERTIES TIMEOUT 300 COST 1000)
+  set(servers serf redis sentinel nats alertmanager)
+  set(binaries serf redis-server redis-server nats-server prometheus-alertmanager)
+  foreach(server binary IN ZIP_LISTS servers binaries)
+    add_test(NAME servers/${server} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/support/needs servers/${server} ${binary}
+                                            $<TARGET_FILE:hearsay> run ${server} --repeat 1)
+    set_tests_properties(servers/${server} PROPERTIES TIMEOUT 300 COST 1000 SKIP_RETURN_CODE 77)
   endforeach()
 endif()
 

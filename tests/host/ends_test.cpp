@@ -14,6 +14,7 @@
 #include "programs/host/node.hpp"
 #include "tests/host/machines.hpp"
 #include "tests/host/written.hpp"
+#include "tests/support/needs.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -70,6 +71,7 @@ TEST(AnExit, HasNoStackOfAFaultThatWasSurvived) {
 }
 
 TEST(AnExit, ByAPanicOfGoHasTheStackOfItsFault) {
+  HEARSAY_NEEDS("go");
   const Folder folder;
   std::ofstream(folder.path() + "/it.go") << "package main\nvar nowhere *int\nfunc main() { *nowhere = 1 }";
   const std::string build = "cd " + folder.path() + " && HOME=$PWD go build it.go";

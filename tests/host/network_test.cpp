@@ -12,6 +12,7 @@
 #include "programs/host/descriptor.hpp"
 #include "programs/host/folder.hpp"
 #include "tests/host/machines.hpp"
+#include "tests/support/needs.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -161,6 +162,7 @@ TEST(OnANetwork, AThreadMaySpinUntilAnotherOneWakes) {
 
 // With one processor, only the runtime's monitor thread can end the turn of a goroutine.
 TEST(OnANetwork, GoroutinesMaySpinUntilAnotherOneRuns) {
+  HEARSAY_NEEDS("go");
   const Folder folder;
   std::ofstream(folder.path() + "/it.go") << R"(package main
 import ("fmt"; "sync/atomic"; "time")

@@ -14,6 +14,7 @@
 #include "programs/host/guard.hpp"
 #include "programs/host/node.hpp"
 #include "tests/host/written.hpp"
+#include "tests/support/needs.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -48,6 +49,7 @@ print(len(values)))");
 // Go before 1.22 seeds the order of a map with the processor's cycle counter. With one processor, a goroutine
 // waits until the runtime's monitor thread takes the processor from a blocked read.
 TEST(Turns, OfGoRepeatAndComeInTime) {
+  HEARSAY_NEEDS("go");
   const Folder folder;
   std::ofstream(folder.path() + "/it.go") << R"(package main
 import ("fmt"; "os"; "time")

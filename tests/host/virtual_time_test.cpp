@@ -8,6 +8,7 @@
 
 #include "programs/host/errors.hpp"
 #include "tests/host/written.hpp"
+#include "tests/support/needs.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -162,8 +163,13 @@ for listener in [socket.socket(), socket.socket()]:
 print('done'))")));
 }
 
-TEST(VirtualTime, RunsOtherLanguages) {
+TEST(VirtualTime, RunsNodeJs) {
+  HEARSAY_NEEDS("node");
   expect_at(kHour, written_by("node -e 'setTimeout(() => console.log(1), 3600 * 1000)'"));
+}
+
+TEST(VirtualTime, RunsRuby) {
+  HEARSAY_NEEDS("ruby");
   expect_at(kHour, written_by("ruby -e 'Thread.new { sleep 3600 }.join; puts 1'"));
 }
 
