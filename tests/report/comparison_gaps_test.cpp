@@ -1,0 +1,55 @@
+// A comparison shows what a reader must not miss: a row without a result, a late machine, and the figure that
+// has decided a row.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <nlohmann/json.hpp>
+#include <string>
+
+#include "results/report/comparison.hpp"
+#include "tests/report/results.hpp"
+
+namespace hearsay::report {
+namespace {
+
+class ComparisonGaps : public ::testing::Test {
+ protected:
+  ComparisonGaps() {
+    for (const char* loss : {"0", "30%"})
+      comparison_.rows.push_back({.settings = {{"fault.loss.probability", loss}}, .result = lossy()});
+    comparison_.rows[0].reference = true;
+    comparison_.rows[1].standing = {{{.subject = "commit_rate", .before = 0.95, .now = 0.95}}};
+  }
+
+  Comparison comparison_;
+};
+
+TEST_F(ComparisonGaps, JsonAndMarkdownHaveTheErrorOfARow) {
+  Missing& missing = comparison_.missing.emplace_back(Missing{.why = "port 4711 is taken"});
+  missing.scenario.name = "third";
+  const nlohmann::json all = nlohmann::json::parse(to_json(comparison_));
+  ASSERT_EQ(all.size(), 3U);
+  EXPECT_EQ(all[2]["schema"], "hearsay/error/1");
+  EXPECT_EQ(all[2]["scenario"], "third");
+  EXPECT_EQ(all[2]["verdict"], "error");
+  EXPECT_EQ(all[2]["error"], "port 4711 is taken");
+  EXPECT_THAT(to_markdown(comparison_), ::testing::HasSubstr("port 4711 is taken"));
+}
+
+TEST_F(ComparisonGaps, TextAndMarkdownHaveTheLagOfAMachineThatStoodStill) {
+  comparison_.rows[0].result.outcome.lag.value().max = 47 * kSecond;
+  for (const std::string& text : {to_text(comparison_, {.width = 200}), to_markdown(comparison_)})
+    EXPECT_THAT(text, ::testing::HasSubstr("47s"));
+}
+
+TEST_F(ComparisonGaps, ANarrowTableKeepsTheQuantileThatIsWorse) {
+  Standing& standing = comparison_.rows[1].standing.value();
+  standing.is = Standing::Is::worse;
+  standing.in = "commit_latency.p90";
+  const std::string text = to_text(comparison_, {.width = 60});
+  EXPECT_THAT(text, ::testing::HasSubstr("3.9")) << "p90 is 3.91 s";
+}
+
+}  // namespace
+}  // namespace hearsay::report
