@@ -4,8 +4,12 @@
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
+#include <nlohmann/json.hpp>
+#include <string>
 
+#include "base/errors.hpp"
 #include "programs/images/cache.hpp"
+#include "programs/images/packed.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {
@@ -40,6 +44,35 @@ TEST(ImageCache, DropsOnlyReplacedImagesThatNobodyNeeds) {
   EXPECT_FALSE(std::filesystem::exists(images::folder_of_image(replaced)));
   EXPECT_THAT(kept, ::testing::Each(::testing::Truly(images::is_cached)));
   unsetenv("XDG_CACHE_HOME");  // NOLINT(concurrency-mt-unsafe)
+}
+
+TEST(ImageCache, TakesFromAnIndexTheImageForLinuxAndThisProcessor) {
+  const Folder folder;
+  const auto stored = [&](const std::string& blob) {
+    const std::string digest = images::digest_of(blob);
+    folder.write(digest.substr(7), blob);
+    return nlohmann::json{{"digest", digest}};
+  };
+  // The configuration of each image is the name of its platform.
+  const auto image_for = [&](const std::string& system, const std::string& processor) {
+    nlohmann::json entry = stored(nlohmann::json{
+        {"config", stored(system + '/' + processor)},
+        {"layers",
+         nlohmann::json::array()}}.dump());
+    entry["platform"] = {{"os", system}, {"architecture", processor}};
+    return entry;
+  };
+  const std::string own = images::own_architecture();
+  nlohmann::json index = {
+      {"manifests", nlohmann::json::array({image_for("windows", own), image_for("linux", "s390x")})}};
+  folder.write("manifest.json", index.dump());
+  EXPECT_THAT([&] { images::packed_in_folder(folder.path("")); },
+              ::testing::ThrowsMessage<CannotRun>(::testing::HasSubstr("windows/" + own)));
+
+  index["manifests"].push_back(image_for("linux", own));
+  index["manifests"].push_back(image_for("freebsd", own));
+  folder.write("manifest.json", index.dump());
+  EXPECT_EQ(images::packed_in_folder(folder.path("")).config, "linux/" + own);
 }
 
 }  // namespace

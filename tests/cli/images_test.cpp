@@ -3,12 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <filesystem>
 #include <string>
 #include <vector>
 
-#include "tests/cli/servers.hpp"
+#include "tests/cli/images.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -17,46 +16,7 @@ using ::testing::AllOf;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-class Images : public WithServers {
- protected:
-  void make_image(const std::string& quirks = "") const {
-    const std::string line =
-        "python3 " HEARSAY_SOURCE_DIR "/tests/images/image.py '" + folder_.path("box.tar") + "' " + quirks;
-    // NOLINTNEXTLINE(bugprone-command-processor,cert-env33-c,concurrency-mt-unsafe)
-    ASSERT_EQ(std::system(line.c_str()), 0);
-  }
-
-  /// The services n1 and n2 run `start`, and then call each other once a second. `more` continues their keys.
-  void write_compose(const std::string& start, const std::string& more = "",
-                     const std::string& others = "") const {
-    folder_.write(
-        "node.sh",
-        start +
-            "\nhttpd -p 80 -h /tmp\nwhile sleep 1; do wget -q -O- http://n1 http://n2 2>/dev/null; done\n");
-    folder_.write("compose.yaml",
-                  "services:\n  n1: &node\n    image: box.tar\n    volumes: ['./node.sh:/node.sh']\n    "
-                  "entrypoint: [sh, /node.sh]\n" +
-                      more + "  n2: *node\n" + others);
-  }
-
-  Ended run(const std::string& file, const std::vector<std::string>& more = {}) const {
-    std::vector<std::string> words = {"run", file, "--repeat=1", "--set=nodes.logs=logs"};
-    words.insert(words.end(), more.begin(), more.end());
-    return hearsay(words, {.environment = {"XDG_CACHE_HOME=" + folder_.path("cache"), "COLUMNS=1000",
-                                           "OF_CALLER=seen", "PATH=" + folder_.path("")},
-                           .folder = folder_.path("")});
-  }
-
-  Ended run_with(const std::string& keys, const std::vector<std::string>& more = {}) const {
-    return run(folder_.write("it.toml",
-                             "extends = 'compose.yaml'\nrun.length = '10s'\nclients.quiet = '10s'\n" + keys),
-               more);
-  }
-
-  std::string log_of(int node) const {
-    return text_of(folder_.path("logs/n" + std::to_string(node) + ".log"));
-  }
-};
+using Images = WithImages;
 
 TEST_F(Images, ANodeFindsWhatDockerWouldGive) {
   make_image();

@@ -90,6 +90,25 @@ TEST_F(Recognition, FindsAPasswordBehindAVariable_AndTheBuildOfAServiceThatDoesN
   EXPECT_EQ(on(it, 0).container->build.value().context, "app");
 }
 
+TEST_F(Recognition, WaitsForAServerThatAcceptsItsPasswordOnlyLate) {
+  keys_ = "command: redis-server --requirepass abc";
+  answers_ = [](const Scenario& run, NodeId node, const Ask&) {
+    return on(run, node).login && run.run.length >= 30 * kSecond;
+  };
+  const Scenario it = completed("redis-server");
+  EXPECT_TRUE(on(it, 0).login && on(it, 0).members);
+}
+
+TEST_F(Recognition, TellsNodesToMeetOnlyIfTheyDoNotByThemselves) {
+  EXPECT_FALSE(on(completed("redis-server"), 0).setup);
+  judge_ = [](const Server& asked, measure::Outcome&) {
+    if (asked.members && !asked.setup) throw CannotRun("no cluster");
+  };
+  const Scenario it = completed("redis-server");
+  EXPECT_THAT(on(it, 1).setup.value().text, HasSubstr("CLUSTER MEET"));
+  EXPECT_TRUE(on(it, 1).members && on(it, 1).read);
+}
+
 TEST_F(Recognition, DoesNotFinishTheWorkOfAJob) {
   judge_ = [](const Server& asked, measure::Outcome& outcome) {
     outcome.programs->traffic.services.back().has_finished = true;

@@ -4,7 +4,9 @@
     image.py FILE [QUIRK...]
 
 The quirk "damaged" changes a layer after its digest was taken, "foreign" names another processor, and "escapes=PATH"
-adds a link to PATH with files below it.
+adds a link to PATH with files below it. "adds=FILE" puts a program into /bin, and "bare" leaves out all else. "layered"
+adds a hard link, and a folder that a later layer replaces. "config=JSON" sets keys of the configuration. With "folder",
+FILE is the folder that skopeo writes.
 """
 import hashlib
 import io
@@ -16,7 +18,7 @@ import sys
 import tarfile
 from pathlib import Path
 
-# A text is the target of a link, and None is a folder.
+# A text is the target of a link, and None is a folder. The target of a hard link follows "=".
 Entries = dict[str, bytes | str | None]
 
 
@@ -28,13 +30,22 @@ def tar_of(entries: Entries) -> bytes:
             entry.mode = 0o755
             if isinstance(content, bytes):
                 entry.size = len(content)
+            elif content and content.startswith("="):
+                entry.type, entry.linkname = tarfile.LNKTYPE, content[1:]
             else:
                 entry.type, entry.linkname = (tarfile.SYMTYPE, content) if content else (tarfile.DIRTYPE, "")
             tar.addfile(entry, io.BytesIO(content) if isinstance(content, bytes) else None)
     return packed.getvalue()
 
 
+def values_of(name: str, quirks: list[str]) -> list[str]:
+    return [quirk.partition("=")[2] for quirk in quirks if quirk.startswith(name + "=")]
+
+
 def layers_for(quirks: list[str]) -> list[Entries]:
+    added: Entries = {f"bin/{Path(file).name}": Path(file).read_bytes() for file in values_of("adds", quirks)}
+    if "bare" in quirks:
+        return [added]
     busybox = shutil.which("busybox") or sys.exit("install Debian's busybox-static")
     programs = subprocess.run([busybox, "--list"], check=True, capture_output=True, text=True).stdout.split()
     base: Entries = {f"bin/{name}": "busybox" for name in programs}
@@ -47,23 +58,42 @@ def layers_for(quirks: list[str]) -> list[Entries]:
         "data/removed": b"",
     }
     last: Entries = {"data/.wh.removed": b""}
-    for target in (quirk.partition("=")[2] for quirk in quirks if quirk.startswith("escapes=")):
+    if "layered" in quirks:
+        base |= {"opt/first": b"linked\n", "opt/second": "=opt/first", "srv/old": b""}
+        last |= {"srv/.wh..wh..opq": b"", "srv/new": b""}
+    for target in values_of("escapes", quirks):
         base["link"] = target
         last |= {"link/new": b"", "link/.wh.old": b"", f"../../../../../../../../..{target}/other": b""}
-    return [base, last]
+    return [base, last | added]
+
+
+def write_folder(folder: Path, config: bytes, layers: list[bytes]) -> None:
+    def stored(blob: bytes) -> dict[str, str]:
+        digits = hashlib.sha256(blob).hexdigest()
+        (folder / digits).write_bytes(blob)
+        return {"digest": "sha256:" + digits}
+
+    folder.mkdir()
+    manifest = {"config": stored(config), "layers": [stored(layer) for layer in layers]}
+    (folder / "manifest.json").write_text(json.dumps(manifest))
 
 
 def main(file: str, quirks: list[str]) -> None:
     layers = [tar_of(entries) for entries in layers_for(quirks)]
     own = "amd64" if os.uname().machine == "x86_64" else "arm64"
+    settings = {"Cmd": ["sh"], "Env": ["PATH=/bin"], "Volumes": {"/data": {}}}
+    for more in values_of("config", quirks):
+        settings |= json.loads(more)
     config = json.dumps({
         "os": "linux",
         "architecture": "s390x" if "foreign" in quirks else own,
-        "config": {"Cmd": ["sh"], "Env": ["PATH=/bin"], "Volumes": {"/data": {}}},
+        "config": settings,
         "rootfs": {"diff_ids": ["sha256:" + hashlib.sha256(layer).hexdigest() for layer in layers]},
     }).encode()
     if "damaged" in quirks:
         layers[0] = layers[0].replace(b"shipped", b"spoiled")
+    if "folder" in quirks:
+        return write_folder(Path(file), config, layers)
     name = hashlib.sha256(config).hexdigest() + ".json"
     parts: Entries = {f"{number}/layer.tar": layer for number, layer in enumerate(layers)}
     manifest = json.dumps([{"Config": name, "Layers": list(parts)}]).encode()
