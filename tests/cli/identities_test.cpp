@@ -79,16 +79,17 @@ TEST_F(Identities, AGroupNamedLifeInOnlyOnePatternIsAnOrdinaryGroup) {
 TEST_F(Identities, AnOwnPatternOrFilterForTheMembersOfNatsSeesTheRawAnswer) {
   for (const char* const own : {
     R"(nodes.members.match='"ip": ?"([^"]+)" ')", "nodes.members.jq='.routes[]
-        ?.ip'"}) EXPECT_EQ(
-             hearsay({"run", "nats", "--repeat", "1", "--set", "cluster.nodes=3", "--set", own}).exit_code, 0)
-             << own;
+        ?.ip'"}) EXPECT_EQ( hearsay(
+             {"run", "nats", "--repeat", "1", "--set", "cluster.nodes=3", "--set", own})
+             .exit_code,
+        0) << own;
 }
 
 TEST_F(Identities, AFilterThatCannotWorkIsNamed) {
-  EXPECT_THAT(restarted(described("", ".[] | (")).err, HasSubstr("is not a jq filter 1."));
-  EXPECT_THAT(restarted(described("", ".members[]")).err, HasSubstr("Cannot index array"));
-  EXPECT_THAT(restarted(described("", ".[] | select(.id == 9007199254740993)")).err,
-              HasSubstr("Put that in quotes"));
+    EXPECT_THAT(restarted(described("", ".[] | (")).err, HasSubstr("is not a filter for jq 1."));
+    EXPECT_THAT(restarted(described("", ".members[]")).err, HasSubstr("Cannot index array"));
+    EXPECT_THAT(restarted(described("", ".[] | select(.id == 9007199254740993)")).err,
+                HasSubstr("Put that in quotes"));
 }
 
 TEST_F(Identities, TheErrorOfAFilterIsNeitherACrashNorAPass) {

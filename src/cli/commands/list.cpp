@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "base/parameter.hpp"
-#include "base/shown.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/help/keys.hpp"
 #include "cli/output/kept_run.hpp"
@@ -161,12 +160,14 @@ void list_checks() {
                        {"unit", report::Align::left},
                        {"expected", report::Align::left},
                        {"meaning", report::Align::left}});
-  for (const checks::Figure* figure : checks::figures())
+  for (const checks::Figure* figure : checks::figures()) {
     table.add({std::string(figure->name), kUnits.at(static_cast<std::size_t>(figure->unit)),
                figure->zero == checks::Figure::Zero::always ? "== 0"
                : figure->counts_findings()                  ? "warns"
                                                             : "",
-               fmt::format("{}. Measures {}", capitalized(std::string(figure->plain)), figure->meaning)});
+               std::string(figure->plain)});
+    table.add({"", "", "", fmt::format("value: {}", figure->meaning)});
+  }
   const Outputs out;
   out.say(table.text("", out.style().width));
 }

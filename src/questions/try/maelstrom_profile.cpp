@@ -73,8 +73,9 @@ std::vector<Row> rows_of_maelstrom(const Subject& subject, std::uint64_t seed) {
     add("crash", "Nodes are killed, and start again with what they wrote to $NODE_DIR.",
         {step_of("crash", "kill", fmt::format("{}\nevery = \"300ms\"\nlimit = 3", kBusyKill),
                  100 * kMillisecond, 200 * kMillisecond)});
-    add("crash rounds", "The same, but the cluster is checked after each kill.", rounds_of_kills()).nodes =
-        subject.nodes.value_or(3);  // each of them gets more of the writes
+    add("crash rounds", "Nodes are killed one at a time, and the cluster is checked after each kill.",
+        rounds_of_kills())
+        .nodes = subject.nodes.value_or(3);  // each of them gets more of the writes
   }
   add("copies", "Every message arrives twice.", {step_of("copies", "duplicate", "probability = \"100%\"")});
   add("slow links", "Every message takes 100 ms.").latency = kSlowLinks;

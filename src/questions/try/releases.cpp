@@ -54,8 +54,9 @@ void add_both_releases(std::vector<Row>& rows, const Subject& subject) {
       {std::string(kOldAndNew), "No faults.", calm},
       rolling("upgrade", "One node after the other gets the new release.", calm, subject, false, false),
       rolling("graceful upgrade",
-              "The same, but each node is asked to leave, and the next waits until it is ready.", calm,
-              subject, false, true),
+              "One node after the other is asked to leave, and gets the new release. The next one waits "
+              "until it is ready.",
+              calm, subject, false, true),
       rolling("rollback", "One node after the other gets the old release back.", calm, subject, true, false)};
   for (Row& row : own) row.is_early = true;
   rows.insert(rows.begin() + 1, own.begin(), own.end());

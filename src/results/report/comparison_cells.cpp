@@ -47,7 +47,7 @@ std::string remark(const Row& row) {
       change != row.standing->changes.end() && change->of == verdict::Change::Of::signature)
     return "worse: a new failure";
   const std::string_view what = in == "commit_rate" ? "commits"
-                                : in == "coverage"  ? "reach"
+                                : in == "coverage"  ? "nodes reached"
                                 : in.starts_with("commit_latency.")
                                     ? std::string_view(in).substr(in.find('.') + 1)
                                 : in == "messages.sent" ? "messages"
@@ -222,15 +222,15 @@ std::vector<Table::Column> columns(const Comparison& comparison, const LossLegen
   };
   const bool has_figures = !figures_in(comparison).empty();
   if (has_versions(comparison))
-    all.insert(all.end(), {{"rate", Align::right},
+    all.insert(all.end(), {{"commit rate", Align::right},
                            {"interval", Align::right, 7},
-                           {"never entered", Align::right, any_never_entered(comparison) ? 0 : 9},
+                           {"reached no node", Align::right, any_never_entered(comparison) ? 0 : 9},
                            {"theory", Align::right, 6},
                            {"p50", Align::right},
                            {"p90", Align::right, rank("commit_latency.p90", 8)},
                            {"p99", Align::right, rank("commit_latency.p99", 1)},
-                           {"coverage", Align::right, rank("coverage", 8)},
-                           {"per version", Align::right, rank("messages.sent", has_figures ? 9 : 2)},
+                           {"nodes reached", Align::right, rank("coverage", 8)},
+                           {"msgs/version", Align::right, rank("messages.sent", has_figures ? 9 : 2)},
                            {"difference", Align::right, has_figures ? 7 : 5}});
   for (const checks::Figure* figure : figures_in(comparison))
     all.push_back({std::string(figure->is_traffic || figure->in_row.empty() ? figure->label : figure->plain),

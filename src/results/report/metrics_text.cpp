@@ -174,7 +174,7 @@ std::string times(const checks::Figure& figure, const measure::Tally& all,
   };
   std::vector<std::string> parts;
   if (all.count > 0)
-    parts.push_back(fmt::format("{}{} after {}", shown(all.least),
+    parts.push_back(fmt::format("{}{} (measured after {})", shown(all.least),
                                 all.least == all.greatest ? "" : ".." + shown(all.greatest),
                                 shown_count(all.count, figure.each)));
   if (const Duration late = figure.precision == nullptr ? 0 : figure.precision(scenario);

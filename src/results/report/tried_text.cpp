@@ -201,8 +201,8 @@ std::string summary_of(const record::Summary& summary, const TextStyle& style, c
   std::string text = summary.has_stopped ? "" : '\n' + text_of_coverage(summary, style.width);
   text += steps_for_bugs(summary, style, ending);
   if (!ending.repeat.empty()) text += '\n' + next_step("Same search", ending.repeat, style);
-  text += '\n' + (summary.has_stopped ? text_of_pairs(summary) : "") + counts_of_tests(summary) +
-          line_of_counts(sentence_of_verdict(summary), ending.spent, style);
+  text += '\n' + (summary.has_stopped && summary.tested_pairs > 0 ? text_of_pairs(summary) : "") +
+          counts_of_tests(summary) + line_of_counts(sentence_of_verdict(summary), ending.spent, style);
   for (const std::string& caveat : summary.caveats)
     text += wrapped(printable(caveat) + '.', 0, style.width) + '\n';
   return fmt::format("{}Verdict: {}\n", text,

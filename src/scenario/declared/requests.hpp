@@ -38,9 +38,10 @@ inline ValueType<std::string> jq_filter() {
   type.read = [text = type.read](const Node& node) -> Reading<std::string> {
     Reading<std::string> filter = text(node);
     const std::string mistake = filter.value ? mistake_in_filter(*filter.value) : "";
-    return mistake.empty() ? filter
-                           : Reading<std::string>{
-                                 {}, "is not a jq filter " + std::string(release_of_jq()) + ": " + mistake};
+    return mistake.empty()
+               ? filter
+               : Reading<std::string>{
+                     {}, "is not a filter for jq " + std::string(release_of_jq()) + ": " + mistake};
   };
   return type;
 }
