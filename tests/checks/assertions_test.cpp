@@ -64,7 +64,7 @@ TEST(Assertions, ALineThatIsNoneOnlyWarns) {
     const measure::Programs found = asserting({object});
     EXPECT_TRUE(mistakes_in(found).empty());
     EXPECT_THAT(found.findings_of(kWarning).at(0).text,
-                HasSubstr("not judged: node 1 wrote an assertion that is none"));
+                HasSubstr("not checked: node 1 wrote an assertion that is none"));
   }
 }
 

@@ -94,10 +94,9 @@ TEST_F(Check, OneThatCommitsLessIsFoundAndShown) {
   update();
   const Ended ended = check({"--set", "fault.wifi.probability=70%"});
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out,
-              AllOf(HasSubstr("fault.wifi.probability was 40%, now is 70%"), HasSubstr("commit rate"),
-                    HasSubstr("worse"), ContainsRegex("to see it: .* --repeat 1 --seed "),
-                    HasSubstr("to reproduce: ")));
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("fault.wifi.probability was 40%, now is 70%"),
+                               HasSubstr("commit rate"), HasSubstr("worse"),
+                               ContainsRegex("Worst run .* --repeat 1 --seed "), HasSubstr("Reproduce ")));
   const Json result = checked({"--set", "fault.wifi.probability=70%"});
   EXPECT_EQ(result["check"]["verdict"], "fail");
   const Json rate = subject(result, "commit_rate");

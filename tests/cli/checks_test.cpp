@@ -43,7 +43,7 @@ TEST_F(MoreChecks, AMapConvergesAndKeepsItsDeletes) {
   const Ended right = command("run", map("", split_ + expect("staleness.max <= 30s")));
   EXPECT_EQ(right.exit_code, 0) << right.out << right.err;
   EXPECT_THAT(right.out,
-              AllOf(HasSubstr("60 committed"), HasSubstr("converged all nodes that are up serve the same")));
+              AllOf(HasSubstr("60 committed"), HasSubstr("converged all live nodes serve the same values")));
   const Ended wrong = command("run", map(" --forget 3", split_), {"--repeat", "3"});
   EXPECT_EQ(wrong.exit_code, 1);
   EXPECT_THAT(wrong.out, HasSubstr("a deleted key comes back"));

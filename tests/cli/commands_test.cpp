@@ -22,6 +22,20 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::MatchesRegex;
 
+TEST(Help, IsAlsoACommand) {
+  EXPECT_EQ(hearsay({"help", "run"}).out, hearsay({"run", "--help"}).out);
+  EXPECT_EQ(hearsay({"help"}).out, hearsay({"--help"}).out);
+  EXPECT_THAT(hearsay({"help", "try"}).out, HasSubstr("Usage: " HEARSAY_PROGRAM " try"));
+  EXPECT_EQ(hearsay({"help", "rn"}).exit_code, 64);
+}
+
+TEST(List, HasTheTestsOfBothKindsOfProgram) {
+  const std::string out = hearsay({"list", "tests"}).out;
+  for (const char* name :
+       {"calm", "backlog", "lost name", "empty founder", "rollback", "many writes", "search"})
+    EXPECT_THAT(out, HasSubstr(std::string("\n") + name + "  "));
+}
+
 TEST(List, ShowsEveryKindWithParametersUnitsAndDefaults) {
   const Ended faults = hearsay({"list", "faults"});
   EXPECT_EQ(faults.exit_code, 0);

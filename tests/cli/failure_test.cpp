@@ -82,7 +82,7 @@ TEST_F(AFailure, OfTryLeavesOneFolderAndShowsTheStackTrace) {
   const Ended tried = here(
       {"try", "--workload", "broadcast", "--json", "-", "--junit", "j.xml", "--markdown", "m.md", "./node"});
   EXPECT_EQ(tried.exit_code, 1) << tried.err;
-  EXPECT_THAT(tried.err, AllOf(HasSubstr("look in hearsay-failure\n"),
+  EXPECT_THAT(tried.err, AllOf(HasSubstr("Report      hearsay-failure/page.html"),
                                ContainsRegex("\\| +File .*node\", line 12"), HasSubstr("| KeyError: 1\n")));
   EXPECT_THAT(files_in("hearsay-failure"),
               ::testing::ElementsAre("environment.digest", "history.jsonl", "messages.jsonl", "n0.log",

@@ -46,7 +46,7 @@ TEST_F(Gate, ANewCrashFailsAtOnce_AndAnOldOneDoesNot) {
   const Ended crashed = check("stumbles");
   EXPECT_EQ(crashed.exit_code, 1);
   EXPECT_THAT(crashed.out, AllOf(ContainsRegex("a new failure in [0-9]+ runs?: crash: KeyError"),
-                                 ContainsRegex("to see it: .* --repeat 1 --seed [0-9]+")));
+                                 ContainsRegex("Worst run .* --repeat 1 --seed [0-9]+")));
   ASSERT_EQ(check("stumbles", {"--update"}).exit_code, 0);
   EXPECT_EQ(check("stumbles").exit_code, 0);
 }

@@ -113,9 +113,10 @@ TEST_P(KeptFailures, RepeatFromTheDiskAfterASignalAtAnyMoment) {
     EXPECT_THAT(bugs_in(from_part), IsSupersetOf(printed));
 
     if (signal == SIGKILL) continue;
-    const std::string summary = ended.out.substr(ended.out.rfind("signature\n"));
+    const std::string summary = ended.out.substr(ended.out.find("\nSignature "));
     EXPECT_EQ(bugs_in(summary), printed);
-    EXPECT_THAT(summary, AllOf(HasSubstr("look in kept\n"), ContainsRegex("found in [0-9]+ runs")));
+    EXPECT_THAT(summary,
+                AllOf(HasSubstr(" run kept/scenario.toml\n"), ContainsRegex("found in [0-9]+ runs")));
   }
 }
 
@@ -173,9 +174,10 @@ TEST_F(KeptFailures, OfAShardOutlastItsInterruption) {
     EXPECT_THAT(bugs_in(repeated(failure["repeat"]).out), IsSupersetOf(bugs_in(failure["signature"])));
 
   const Ended merged = here({"merge", "try.1-of-2.json", "--store", "all.json"});
-  EXPECT_THAT(merged.out, AllOf(HasSubstr(fmt::format("found in {} runs, but not all was tested: part 2 of 2",
-                                                      resumed["runs"].get<int>())),
-                                HasSubstr("Not tested:\n  whether versions spread")));
+  EXPECT_THAT(merged.out,
+              AllOf(HasSubstr(fmt::format("found in {} runs, but not everything was tested: part 2 of 2",
+                                          resumed["runs"].get<int>())),
+                    HasSubstr("Not tested:\n  whether versions spread")));
   EXPECT_THAT(here({"run", "all.json#0"}).err,
               HasSubstr("this search has no such failure; it has:\n  all.json#"));
 }

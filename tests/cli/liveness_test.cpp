@@ -55,7 +55,7 @@ TEST_F(Liveness, TrySavesItsDemandWithTheFailure) {
   const Ended tried =
       command("try", server("once mutes", std::string(kFromLog) + kBestEffort), {"--only", "partition"});
   EXPECT_EQ(tried.exit_code, 1);
-  EXPECT_THAT(tried.out, HasSubstr("signature = \"never-delivers\""));
+  EXPECT_THAT(tried.out, HasSubstr("Signature never-delivers "));
   EXPECT_EQ(hearsay({"run", "hearsay-failure/scenario.toml", "--repeat", "1"}, {.folder = folder_.path("")})
                 .exit_code,
             1);
@@ -173,7 +173,7 @@ TEST_F(Liveness, AnExceptionDoesNotHideTheBreachOfAnotherAction) {
         .out;
   };
   const std::string calm = "within = '5s', calm = '3s'";
-  const std::string doubt = "not judged: the invariant \"serving\": node 0 broke it at";
+  const std::string doubt = "not checked: the invariant \"serving\": node 0 broke it at";
   EXPECT_THAT(with("5", calm), HasSubstr("✗ breaches == 0"));
   EXPECT_THAT(with("5", "within = '5s'"), HasSubstr(doubt));
   EXPECT_THAT(with("0", calm), HasSubstr(doubt)) << "the partition may still break it";
@@ -184,7 +184,7 @@ TEST_F(Liveness, AnExceptionDoesNotHideTheBreachOfAnotherAction) {
 TEST_F(Liveness, EachBoundThatWasNotJudgedIsNamed) {
   const std::string scenario =
       server("", kMembers + repair("within = '1s', severity = 'warn'") + cut() + told("7s"));
-  EXPECT_THAT(run(scenario).out, HasSubstr("not judged: the time of the action \"repair\""));
+  EXPECT_THAT(run(scenario).out, HasSubstr("not checked: the time of the action \"repair\""));
   EXPECT_TRUE(result_of(scenario, {"--repeat", "2"})["programs"]["bounds_not_judged"].contains(
       "the time of the action \"repair\""));
 }

@@ -49,8 +49,8 @@ TEST_F(Membership, APartitionCausesNoFalseDeathAndHeals) {
       "run", server("", "members = { send = \"MEMBERS\\n\", match = '^\\S+', every = '1s' }\n" + split() +
                             expect("merge <= 2s") + expect("merge > 0s") + expect("false_deaths == 0")));
   EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("false deaths 0 in 1m"), HasSubstr("may be up to 1s too long"),
-                               Not(HasSubstr("commit rate"))));
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("false positives false_deaths == 0 it is 0"),
+                               HasSubstr("polling adds up to 1s"), Not(HasSubstr("Commit"))));
 }
 
 TEST_F(Membership, ANodeThatNoPacketReachesIsNotReachable) {
@@ -104,7 +104,8 @@ TEST_F(Membership, ASweepShowsWhatAValueBuysAndKeepsIt) {
   const std::string store = folder_.path("it.db");
   EXPECT_EQ(nlohmann::json::parse(hearsay({"report", store, "--json", "-"}).out)[1]["programs"],
             rows[1]["programs"]);
-  EXPECT_THAT(hearsay({"report", store}).out, ContainsRegex("timeout +detection +false deaths .*bytes"));
+  EXPECT_THAT(hearsay({"report", store}).out,
+              ContainsRegex("timeout +failure detection time +false positives .*bytes"));
 }
 
 TEST_F(Membership, CheckFindsThatDetectionGotSlower) {

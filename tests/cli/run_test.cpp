@@ -111,7 +111,7 @@ TEST_F(RunCommand, AResultThatCannotBeWrittenEndsWith69AndLosesNothingElse) {
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, HasSubstr("cannot write /dev/full: No space left on device"));
   EXPECT_THAT(text_of(csv), StartsWith("scenario,"));
-  EXPECT_THAT(ended.out, HasSubstr("to reproduce: "));
+  EXPECT_THAT(ended.out, HasSubstr("Reproduce "));
 }
 
 TEST_F(RunCommand, WhatCannotRunLosesNoOtherResult) {

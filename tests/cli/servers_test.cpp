@@ -83,7 +83,7 @@ TEST_F(Servers, OnlyAReadThatShowsAllSeesWhatARestartLost) {
   const Ended followed = command("run", server("once", kFromLog + crash() + expect("recovery <= 1s")));
   EXPECT_EQ(followed.exit_code, 0);
   EXPECT_THAT(followed.out, AllOf(HasSubstr("8 published: 8 committed"),
-                                  HasSubstr("not judged: 2 versions that node 2 did not show")));
+                                  HasSubstr("not checked: 2 versions that node 2 did not show")));
 }
 
 TEST_F(Servers, AWriteThatIsNotAcknowledgedIsNotJudged) {

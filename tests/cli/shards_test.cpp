@@ -164,10 +164,9 @@ TEST_F(Shards, OfASearchReportEachKindOfFailureOnce) {
   const Ended all = here({"merge", part_of_search(4, "loses"), part_of_search(3, "crashes"),
                           part_of_search(2, "loses"), "2.json", "--store", "all.json", "--json", "-"});
   EXPECT_EQ(all.exit_code, 1);
-  EXPECT_THAT(
-      all.err,
-      AllOf(HasSubstr("2 of 4 shards found a failure with the signature \"loses\":\nto reproduce: repeat-2"),
-            HasSubstr("to reproduce: repeat-3"), Not(HasSubstr("repeat-4"))));
+  EXPECT_THAT(all.err, AllOf(HasSubstr("2 of 4 shards found a failure with the signature \"loses\".\n"),
+                             HasSubstr("Reproduce   repeat-2"), HasSubstr("Reproduce   repeat-3"),
+                             Not(HasSubstr("repeat-4"))));
   const nlohmann::json json = nlohmann::json::parse(all.out);
   std::vector<std::string> rows;
   for (const nlohmann::json& row : json["rows"]) rows.push_back(row["text"].get<std::string>());

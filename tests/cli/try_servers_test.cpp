@@ -36,8 +36,8 @@ class TryWithServers : public WithServers {
 TEST_F(TryWithServers, PassesACorrectNodeOfSwimAndShowsItsFigures) {
   const Ended tried = at_home({"try", "--nodes", "3", "--for", "1ms", "examples/swim.toml"});
   EXPECT_EQ(tried.exit_code, 0) << tried.out << tried.err;
-  for (const char* part : {"a server with members", "✓  dead node        all see the kill after",
-                           "all see all again after", "–  resets           nothing to break"})
+  for (const char* part : {"a server with members", "✓  dead node        failure detected in",
+                           "membership converged in", "–  resets           does not apply"})
     EXPECT_THAT(tried.out, HasSubstr(part));
   EXPECT_THAT(tried.out, Not(HasSubstr("Maelstrom")));
 }

@@ -60,7 +60,7 @@ TEST(TryCommand, KeepsAFailureThatItHasToldAfterAnInterruption) {
   process.signal(SIGINT);
   const Ended ended = process.wait();
   EXPECT_EQ(ended.exit_code, 130) << ended.err;
-  EXPECT_THAT(ended.out, HasSubstr("the smallest run that fails"));
+  EXPECT_THAT(ended.out, HasSubstr("The smallest run that fails"));
   EXPECT_EQ(hearsay({"run", kept + "/scenario.toml", "--repeat", "1"}).exit_code, 1);
 }
 

@@ -211,11 +211,10 @@ TEST_F(TryServers, RowsHaveTheFiguresOfMembership) {
   });
   EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(trial.summary.undecided, IsEmpty());
-  EXPECT_THAT(lines_, Contains("+ dead node: all see the kill after 6.2s; no false death"));
-  EXPECT_THAT(lines_,
-              Contains("+ loss: all 20 versions on all nodes, half of them within 5ms; 2 false deaths"));
-  EXPECT_THAT(lines_, Contains(AllOf(StartsWith("+ partition"), HasSubstr("all see all again after 12s"))));
-  EXPECT_THAT(lines_, Contains("- copies: nothing to break: nodes sent each other no datagrams"));
+  EXPECT_THAT(lines_, Contains("+ dead node: failure detected in 6.2s; no false positive"));
+  EXPECT_THAT(lines_, Contains("+ loss: all 20 writes reached all nodes, p50 5ms; 2 false positives"));
+  EXPECT_THAT(lines_, Contains(AllOf(StartsWith("+ partition"), HasSubstr("membership converged in 12s"))));
+  EXPECT_THAT(lines_, Contains("- copies: does not apply: nodes sent each other no datagrams"));
 }
 
 TEST_F(TryServers, AFalseDeathWithoutAnyFaultIsAFailure) {
@@ -240,7 +239,7 @@ TEST_F(TryServers, ALostVersionFailsOnlyAServerThatPromisesDelivery) {
   const Searched trial = tried(loses);
   EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(lines_,
-              Contains(StartsWith("! partition: 3 of 20 acknowledged versions had not reached all nodes")));
+              Contains(StartsWith("! partition: 3 of 20 acknowledged writes had not reached all nodes")));
   ASSERT_TRUE(trial.loss);
   EXPECT_THAT(trial.loss->thresholds, Contains(StartsWith("survives a partition of 1")));
 }
@@ -273,8 +272,8 @@ TEST_F(TryServers, ASlowMergeIsNoFailureButNoneIs) {
     });
     EXPECT_EQ(!trial.failures.empty(), needed == kNever);
     if (needed == kNever) continue;
-    EXPECT_THAT(lines_,
-                Contains(AllOf(StartsWith("+ partition"), HasSubstr("all was well only after more than"))));
+    EXPECT_THAT(lines_, Contains(AllOf(StartsWith("+ partition"),
+                                       HasSubstr("the cluster recovered only after more than"))));
   }
   EXPECT_THAT(lines_, Contains("x partition: they stay apart. Try again"));
 }
@@ -287,7 +286,8 @@ TEST_F(TryServers, ARowThatOnlyWarnsAlsoWaitsForASlowServer) {
       add_finding(outcome, "mistaken", {.text = "it seems alive", .flaw = {"never-seen-dead", "see it"}});
     return outcome;
   });
-  EXPECT_THAT(lines_, Contains(AllOf(StartsWith("+ turnover"), HasSubstr("all was well only after"))));
+  EXPECT_THAT(lines_,
+              Contains(AllOf(StartsWith("+ turnover"), HasSubstr("the cluster recovered only after"))));
 }
 
 std::set<std::string> releases_in(Scenario scenario) {

@@ -81,7 +81,7 @@ TEST_F(Try, PassesAProgramThatLosesNothing) {
   EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(trial.summary.undecided, IsEmpty());
   EXPECT_EQ(trial.summary.runs, 8U + 32U);
-  EXPECT_EQ(lines_.front(), "+ calm: all 50 versions on all nodes, half of them within 5ms");
+  EXPECT_EQ(lines_.front(), "+ calm: all 50 writes reached all nodes, p50 5ms");
   EXPECT_THAT(lines_.back(), HasSubstr("+ search: 32 runs with 2 to 25 nodes"));
 }
 
@@ -152,8 +152,9 @@ TEST_F(Try, WaitsForASlowProgramAndSaysHowLong) {
   });
   EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(trial.summary.undecided, IsEmpty());
-  EXPECT_THAT(lines_.front(),
-              HasSubstr("+ calm: all versions on all nodes, but only after more than 40s and at most 80s"));
+  EXPECT_THAT(
+      lines_.front(),
+      HasSubstr("+ calm: all writes reached all nodes, but only after more than 40s and at most 80s"));
 }
 
 // Each step of the wait costs too much to be tried without a reason.

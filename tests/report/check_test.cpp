@@ -39,18 +39,30 @@ Checks some_checks() {
 
 TEST(CheckText, HasWhatIsToldThenALineAChangeThenHowToSeeIt) {
   const std::string text = to_text(some_checks(), {});
-  EXPECT_THAT(text, AllOf(HasSubstr("thirty percent loss: gossip.fanout was 3, now is 2\n"),
-                          HasSubstr("other: no result: port 8000 is taken\n"),
-                          HasSubstr("commit rate      99.8%  97.1%  worse\n"),
-                          HasSubstr("p99 latency         3s   3.1s\n"),
-                          HasSubstr("to see it: hearsay run it.toml --seed 17\n"), Not(HasSubstr("\x1b"))));
+  EXPECT_THAT(
+      text,
+      AllOf(HasSubstr("✗  thirty percent loss: a regression in 1 run\n     gossip.fanout was 3, now is 2\n"),
+            HasSubstr("other: no result: port 8000 is taken\n"),
+            ::testing::ContainsRegex("commit rate +99.8% +97.1% +-2.70 pt +-0.1 pt +worse\n"),
+            ::testing::ContainsRegex("p99 latency +3s +3.1s +\\+3%\n"),
+            HasSubstr("Worst run   hearsay run it.toml --seed 17\n"), Not(HasSubstr("\x1b"))));
   EXPECT_THAT(to_text(some_checks(), {.colour = true}), HasSubstr("\x1b[31mworse\x1b[0m"));
 }
 
-TEST(CheckMarkdown, BeginsWithTheTable) {
-  EXPECT_THAT(to_markdown(some_checks()),
-              AllOf(::testing::StartsWith("| verdict | scenario |"), HasSubstr("| worse |"),
-                    HasSubstr("hearsay run it.toml --seed 17")));
+TEST(CheckText, AnUnchangedScenarioTakesOneLineAndHasNoRules) {
+  Checks checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
+  checks.all[0].changes = {{.subject = "commit_rate", .before = 0.95, .now = 0.95}};
+  EXPECT_EQ(to_text(checks, {}), "\n  ✓  thirty percent loss: no regression in 1 run\n\n");
+  EXPECT_THAT(to_text(checks, {.has_details = true}),
+              AllOf(HasSubstr("commit rate"), HasSubstr("significant")));
+  EXPECT_EQ(counts_in_words(checks), "0 of 1 scenario regressed");
+}
+
+TEST(CheckMarkdown, BeginsWithTheVerdict) {
+  EXPECT_THAT(
+      to_markdown(some_checks()),
+      AllOf(::testing::StartsWith("**verdict: fail**. 1 of 2 scenarios regressed; 1 without a result."),
+            HasSubstr("| worse |"), HasSubstr("hearsay run it.toml --seed 17")));
 }
 
 TEST(CheckJson, IsTheResultObjectWithItsCheck) {

@@ -86,12 +86,11 @@ TEST(LimitText, NamesWhatElseHeldOnlyWhereItDid) {
 
 TEST(LimitText, SaysHowManyVersionsNeverEntered) {
   Limit limit = some_limit();
-  EXPECT_THAT(to_text(limit, {}), Not(HasSubstr("never entered")));
+  EXPECT_THAT(to_text(limit, {}), Not(HasSubstr("reached no node")));
   limit.rows.back().never_entered = 200;
   const std::string text = to_text(limit, {});
-  EXPECT_THAT(text, AllOf(HasSubstr("never entered\n"), HasSubstr("50%            200  fails\n")));
-  EXPECT_THAT(to_text(limit, {.width = 300}),
-              HasSubstr(" 200 of 2460 versions never entered the cluster.\n"));
+  EXPECT_THAT(text, AllOf(HasSubstr("reached no node\n"), HasSubstr("50%              200  fails\n")));
+  EXPECT_THAT(to_text(limit, {.width = 300}), HasSubstr(" 200 of 2460 versions reached no node.\n"));
 }
 
 TEST(LimitText, AHigherFanoutThatDoesNotHelpIsNoAdvice) {

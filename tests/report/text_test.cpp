@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "results/report/layout.hpp"
 #include "results/report/table.hpp"
 #include "tests/report/results.hpp"
 
@@ -10,44 +11,47 @@ using ::testing::AllOf;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-TEST(Text, ShowsAllOfALossyRun) {
-  EXPECT_EQ(to_text(lossy(), {.width = 200}), R"(thirty percent loss  (live, 50 nodes, seed 7, 31s)
-  verdict: fail
+TEST(Text, ShowsFaultsThenExpectationsThenMetrics) {
+  EXPECT_EQ(to_text(lossy(), {.width = 200}), R"(
+Faults
+  bad wifi  drop
+            It hit 4500 of 15030 messages (29.94%).
+  slow      delay
+            It is switched off.
+  late      kill
+            It never started.
 
+Expectations
   ?  commit_rate >= 99%        19 of 20 versions committed
   ✗  commit_latency.max <= 8s  it is infinite, since a version was lost
   ✓  lost <= 1                 it is 1
-
   ?  fault "late" never hit: its window never opened
 
-  versions     20 published: 19 committed, 1 lost
-  commit rate  95% (95 % confidence: 75.13%..99.87%)
-  latency      min 2.11s, p50 3.11s, p90 3.91s, p99 lost, max lost
-  coverage     99.8%
-  messages     15030 sent = 10521 delivered + 4500 dropped + 9 failed + 0 in flight
-               752 per version, 14.1 needless per useful one
-  total loss   29.9% of messages
-  machine lag  p50 120us, p99 1.5ms, max 20ms
+Versions        20 published: 19 committed, 1 lost
+Commit rate     95% (95% confidence interval: 75.13%..99.87%)
+Commit latency  min 2.11s, p50 3.11s, p90 3.91s, p99 lost, max lost
+Nodes reached   99.8%
+Messages        15030 sent, 752 per version
+Total loss      29.9% of messages
 
-  fault     kind   matched   hit  observed  interval        expected
-  bad wifi  drop     15030  4500    29.94%  29.21%..30.68%       30%
-  slow      delay        0     0         -                         -  off
-  late      kill         0     0         -                         -  never started
-
-  lost version 7: reached 48 of 50 nodes; "bad wifi" dropped 31 messages to the others; 1 message to the others failed
+lost version 7: reached 48 of 50 nodes; "bad wifi" dropped 31 messages to the other nodes; 1 message to the other nodes failed
 )");
 }
 
-TEST(Text, ShowsThatNothingHasSettled) {
-  EXPECT_EQ(to_text(unsettled(), {.width = 200}), R"(empty  (sim, 3 nodes, seed 1, 0s)
-  verdict: inconclusive
+TEST(Text, HasRareMetricsOnlyWithDetails) {
+  const std::string text = to_text(lossy(), {.width = 200, .has_details = true});
+  EXPECT_THAT(text, AllOf(HasSubstr("15030 sent = 10521 delivered + 4500 dropped + 9 failed + 0 in flight\n"),
+                          HasSubstr("752 per version, redundancy 14.1 "),
+                          HasSubstr("Machine lag     p50 120us, p99 1.5ms, max 20ms\n"),
+                          HasSubstr("bad wifi  drop     15030  4500    29.94%  29.21%..30.68%       30%\n")));
+}
 
-  versions     1 published: 0 committed, 0 lost, 1 open
-  commit rate  no version has settled
-  latency      no version has settled
-  coverage     no version has settled
-  messages     0 sent = 0 delivered + 0 dropped + 0 failed + 0 in flight
-               0 per version, 0 needless per useful one
+TEST(Text, ShowsThatNothingHasSettled) {
+  EXPECT_EQ(to_text(unsettled(), {.width = 200}), R"(
+Versions        1 published: 0 committed, 0 lost, 1 open
+Commit rate     no version was committed or lost yet
+Commit latency  no version was committed or lost yet
+Messages        0 sent, 0 per version
 )");
 }
 
@@ -57,7 +61,7 @@ TEST(Text, ShowsMergedRuns) {
   result.outcome.unit = measure::Unit::run;
   result.outcome.versions[6].run = 2;
   const std::string text = to_text(result, {.width = 200});
-  EXPECT_THAT(text, HasSubstr("(live, 50 nodes, 3 runs, seeds 7..9, 31s)"));
+  EXPECT_EQ(counts_in_words(result), "1 of 3 expectations failed in 3 runs; 1 inconclusive");
   EXPECT_THAT(text, HasSubstr("lost version 7 of seed 9: reached 48"));
 }
 
@@ -68,17 +72,16 @@ TEST(Text, ShowsEveryOtherCountOnlyWhereThereIsOne) {
   result.outcome.messages.rejected = 7;
   result.outcome.messages.foreign = 8;
   EXPECT_THAT(to_text(result, {.width = 200}),
-              HasSubstr(", 5 duplicated, 6 delayed, 7 rejected, 8 foreign requests\n"));
+              HasSubstr(", 5 duplicated, 6 delayed, 7 rejected, 8 external requests\n"));
 }
 
 TEST(Text, ShowsHowFarLostVersionsGot) {
   Result result = unsettled();
   result.outcome.versions = {lost(1, 0), lost(2, 50), lost(3, 49)};
-  EXPECT_THAT(to_text(result, {.width = 200}),
-              HasSubstr("  lost version 1: never entered the cluster\n"
-                        "  lost version 2: reached every node, but too late\n"
-                        "  lost version 3: reached 49 of 50 nodes\n"));
-  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("3 lost (1 too late, 1 never entered)"));
+  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("lost version 1: reached no node\n"
+                                                         "lost version 2: reached every node, but too late\n"
+                                                         "lost version 3: reached 49 of 50 nodes\n"));
+  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("3 lost (1 too late, 1 reached no node)"));
 }
 
 TEST(Text, SaysOfALiveRunWhichLostVersionsAFasterMachineMayHaveCommitted) {
@@ -88,18 +91,18 @@ TEST(Text, SaysOfALiveRunWhichLostVersionsAFasterMachineMayHaveCommitted) {
   const std::string sentence = " of the lost versions may have committed on a faster machine";
   EXPECT_THAT(to_text(result, {.width = 200}), Not(HasSubstr(sentence)));
   result.outcome.lag = measure::Lag{};
-  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("\n  1" + sentence));
+  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("\n1" + sentence));
   for (measure::VersionRecord& version : result.outcome.versions) version.unsure = true;
-  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("\n  all" + sentence));
+  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("\nall" + sentence));
 }
 
 TEST(Text, SaysThatAScenarioWhichExpectsNothingPassesForThatReason) {
   Result result = unsettled();
   result.judgement = {};
   result.judgement.verdict = verdict::Verdict::pass;
-  EXPECT_THAT(to_text(result, {}), HasSubstr("verdict: pass; the scenario has no expectations\n"));
-  result.judgement.expectations.resize(1);
-  EXPECT_THAT(to_text(result, {}), HasSubstr("verdict: pass\n"));
+  EXPECT_EQ(counts_in_words(result), "No expectations were checked in 1 run");
+  result.judgement.expectations.emplace_back().verdict = verdict::Verdict::pass;
+  EXPECT_EQ(counts_in_words(result), "1 of 1 expectation passed in 1 run");
 }
 
 TEST(Text, ShowsTenLostVersionsAndCountsTheRest) {
@@ -107,7 +110,7 @@ TEST(Text, ShowsTenLostVersionsAndCountsTheRest) {
   result.outcome.versions.assign(13, lost(1, 10));
   result.outcome.versions.back().version = 99;
   EXPECT_THAT(to_text(result, {.width = 200}),
-              HasSubstr("10 of 50 nodes\n  and 3 more; --json and --csv list all\n"));
+              HasSubstr("10 of 50 nodes\nand 3 more; --json and --csv list all\n"));
   EXPECT_THAT(to_text(result, {.width = 200}), Not(HasSubstr("lost version 99")));
 }
 
@@ -125,11 +128,12 @@ TEST(Text, ShowsWhenAFaultOnNodesActed) {
   measure::Evidence& kill = result.outcome.faults[2];
   kill.opened = true;
   for (const Tick at : {3, 4, 5}) kill.add_time(at * kSecond);
-  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr(" at 3s, 4s, 5s\n"));
+  kill.hit = 3;
+  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("It hit 3 times, at 3s, 4s, 5s.\n"));
   kill.add_time(6 * kSecond);
-  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr(" at 3s, 4s, 5s, … 4 in all\n"));
+  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr(" at 3s, 4s, 5s, … 4 in all.\n"));
   result.outcome.runs = 2;
-  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr(" at 4 instants\n"));
+  EXPECT_THAT(to_text(result, {.width = 200, .has_details = true}), HasSubstr(" at 4 instants\n"));
 }
 
 TEST(Text, ABugIsShownAsOne) {
@@ -142,7 +146,7 @@ TEST(Text, ABugIsShownAsOne) {
 TEST(Text, ColoursOnlyWhereAsked) {
   EXPECT_THAT(to_text(lossy(), {.width = 200}), Not(HasSubstr("\x1b")));
   EXPECT_THAT(summary_table({lossy()}, {.width = 200}), Not(HasSubstr("\x1b")));
-  EXPECT_THAT(to_text(lossy(), {true}), HasSubstr("verdict: \x1b[31mfail\x1b[0m"));
+  EXPECT_EQ(line_of_verdict(verdict::Verdict::fail, {true}), "verdict: \x1b[31mfail\x1b[0m\n");
   EXPECT_THAT(to_text(lossy(), {true}), HasSubstr("\x1b[32m✓\x1b[0m  lost <= 1 "));
   EXPECT_THAT(to_text(lossy(), {true}), HasSubstr("\x1b[33m?\x1b[0m  fault"));
 }
@@ -159,7 +163,8 @@ TEST(Text, ColoursTakeNoRoom) {
 TEST(Text, ControlCharactersOfNamesAreShownNotObeyed) {
   Result result = lossy();
   result.scenario.name = "a\x1b[2Jb\nc";
-  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("a\\u001b[2Jb\\nc  ("));
+  result.outcome.faults[0].name = result.scenario.name;
+  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("a\\u001b[2Jb\\nc  drop"));
   EXPECT_THAT(summary_table({result}, {.width = 200}), HasSubstr("a\\u001b[2Jb\\nc  live"));
 }
 
@@ -170,23 +175,23 @@ TEST(Text, TellsOfAVersionThatEveryHolderForgot) {
   result.outcome.versions[0].learnings = 50;
   result.outcome.versions[0].down = 50;
   EXPECT_THAT(to_text(result, {.width = 200}),
-              AllOf(HasSubstr("  lost version 1: every node that held it was wiped\n"),
+              AllOf(HasSubstr("lost version 1: every node that had it lost its data\n"),
                     Not(HasSubstr("commit = \"alive\""))));
   result.outcome.versions[1].down = 1;
   result.outcome.versions[1].down_nodes = {7};
   EXPECT_THAT(
       to_text(result, {.width = 200}),
-      AllOf(HasSubstr("  version 2 missed only node 7, which was down\n"), HasSubstr("commit = \"alive\"")));
+      AllOf(HasSubstr("version 2 missed only node 7, which was down\n"), HasSubstr("commit = \"alive\"")));
 }
 
 TEST(SummaryTable, OneLineAResult) {
   EXPECT_EQ(summary_table({lossy(), unsettled()}, {.width = 200}),
-            "verdict       scenario             world  runs  committed  rate    p50   p99   sent\n"
-            "fail          thirty percent loss  live      1      19/20   95%  3.11s  lost  15030\n"
-            "inconclusive  empty                sim       1        0/1     -      -     -      0\n");
+            "verdict       scenario             world  runs  committed  rate    p50   p99  messages\n"
+            "fail          thirty percent loss  live      1      19/20   95%  3.11s  lost     15030\n"
+            "inconclusive  empty                sim       1        0/1     -      -     -         0\n");
   Result result = lossy();
   result.outcome.versions.back().learnings = 0;
-  EXPECT_THAT(summary_table({result}, {.width = 200}), HasSubstr("19/20, 1 never entered"));
+  EXPECT_THAT(summary_table({result}, {.width = 200}), HasSubstr("19/20, 1 reached no node"));
 }
 
 }  // namespace

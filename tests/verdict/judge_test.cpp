@@ -37,7 +37,7 @@ TEST(Judge, WhatNodesServe) {
                 serving({.apart = {{.key = "mode", .since = 2 * kSecond, .behind = {3, 5}, .newest = 9}}}));
   EXPECT_EQ(apart.verdict, Verdict::fail);
   EXPECT_EQ(apart.why,
-            "nodes that are up differ in 1 key; nodes 3, 5 lack the newest value of \"mode\" (version 9), "
+            "live nodes differ in 1 key; nodes 3, 5 lack the newest value of \"mode\" (version 9), "
             "the first since 2s");
   const Outcome stale = serving({.staleness = {.p50 = kSecond, .p99 = 5 * kSecond, .max = kNever}});
   EXPECT_EQ(judge_one("staleness.p99 <= 5s", stale).verdict, Verdict::pass);
@@ -109,7 +109,7 @@ TEST(Judge, SaysWhatWasSeenAndHowMuchMoreItTakes) {
   Outcome outcome = outcome_of(0, 20);
   outcome.versions.front().learnings = 0;
   EXPECT_EQ(judge_one("commit_rate >= 99%", outcome).why,
-            "0 of 20 versions committed: 0%; 1 never entered the cluster");
+            "0 of 20 versions committed: 0%; 1 reached no node");
 }
 
 /// With as many runs as the verdict asks for, an expectation must be decided if the commit rate stays the
@@ -191,7 +191,8 @@ TEST(Judge, AnInterruptionIsInconclusiveAtBest) {
   outcome.interrupted = true;
   const Judgement judgement = judge(expecting({"lost == 0"}), outcome);
   EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
-  EXPECT_THAT(judgement.reasons, ElementsAre("interrupted: 1 of 300 versions published could not be judged"));
+  EXPECT_THAT(judgement.reasons,
+              ElementsAre("interrupted: 1 of 300 published versions could not be checked"));
   EXPECT_EQ(judge(expecting({"lost < 0"}), outcome).verdict, Verdict::fail);
 }
 
@@ -199,7 +200,7 @@ TEST(Judge, ARunWithoutVersionsIsInconclusive) {
   for (const auto& texts : std::vector<std::vector<std::string>>{{}, {"messages.sent >= 0"}}) {
     const Judgement judgement = judge(expecting(texts), outcome_of(0, 0));
     EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
-    EXPECT_THAT(judgement.reasons, ElementsAre("nothing was judged: no version was published"));
+    EXPECT_THAT(judgement.reasons, ElementsAre("nothing was checked: no version was published"));
   }
 }
 
@@ -210,9 +211,9 @@ TEST(Judge, AProgramThatAcknowledgedNothingDoesNotPassButMayFail) {
   const scenario::Scenario scenario = expecting({"gone == 0", "missing == 0", "crashes == 0"});
   const Judgement judgement = judge(scenario, outcome);
   EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
-  EXPECT_THAT(judgement.reasons, ElementsAre("nothing was judged: no node acknowledged a version"));
+  EXPECT_THAT(judgement.reasons, ElementsAre("nothing was checked: no node acknowledged a write"));
   EXPECT_EQ(judgement.expectations[0].verdict, Verdict::inconclusive);
-  EXPECT_EQ(judgement.expectations[1].why, "not judged: no node acknowledged a version");
+  EXPECT_EQ(judgement.expectations[1].why, "not checked: no node acknowledged a write");
   outcome.programs->add("crashes", {});
   outcome.programs->measure("crashes").add(1);
   EXPECT_EQ(judge(scenario, outcome).verdict, Verdict::fail);
@@ -226,7 +227,7 @@ TEST(Judge, WithNothingSettledNothingIsJudged) {
     const Judged judged = judge_one(that, outcome);
     EXPECT_EQ(judged.verdict, Verdict::inconclusive) << that;
     EXPECT_EQ(judged.observed, std::nullopt) << that;
-    EXPECT_EQ(judged.why, "no version has settled") << that;
+    EXPECT_EQ(judged.why, "no version was committed or lost yet") << that;
   }
 }
 
@@ -264,10 +265,11 @@ TEST(Judge, CountsAreThoseOfTheWorstRun) {
   const Judgement judgement = judge(scenario, runs_that_lost({0, 2, 0, 1}, scenario));
   EXPECT_EQ(judgement.expectations[0].verdict, Verdict::pass)
       << "three are lost in all, but no more than two in a run";
-  EXPECT_EQ(judgement.expectations[0].why,
-            "it is 2 in seed 8, the worst of 4 runs; 3 versions were lost in all, but the bound is for each "
-            "run alone");
-  EXPECT_EQ(judgement.expectations[1].why, "it is 1800 in seed 8, the worst of 4 runs");
+  EXPECT_EQ(
+      judgement.expectations[0].why,
+      "it is 2 with seed 8, the worst of 4 runs; 3 versions were lost in all, but the bound is for each "
+      "run alone");
+  EXPECT_EQ(judgement.expectations[1].why, "it is 1800 with seed 8, the worst of 4 runs");
   EXPECT_EQ(judgement.expectations[2].verdict, Verdict::fail);
   EXPECT_EQ(judgement.expectations[3].verdict, Verdict::fail);
 }
@@ -280,7 +282,7 @@ TEST(Judge, RunsThatWereNotAskedForDecideNoFact) {
   EXPECT_EQ(judged.verdict, Verdict::pass);
   EXPECT_EQ(
       judged.why,
-      "it is 0 in seed 7; of the 2 runs that were added to decide rates, 1 fail this; 3 versions were lost "
+      "it is 0 with seed 7; of the 2 runs that were added to decide rates, 1 fail this; 3 versions were lost "
       "in all, but only the first run must meet this bound. To apply it to each run, give --repeat 3");
 }
 
@@ -294,7 +296,7 @@ TEST(Judge, WhatOftenFailsInAddedRunsDoesNotHold) {
   outcome.added = 100;
   const Judged judged = judge(scenario, outcome).expectations.at(0);
   EXPECT_EQ(judged.verdict, Verdict::fail);
-  EXPECT_EQ(judged.why, "it is 0 in seed 7; of the 100 runs that were added to decide rates, 25 fail this");
+  EXPECT_EQ(judged.why, "it is 0 with seed 7; of the 100 runs that were added to decide rates, 25 fail this");
 }
 
 TEST(Judge, NothingPassesOnNothing) {
@@ -362,7 +364,8 @@ TEST(Judge, ABoundOnAQuantileShowsThatQuantile) {
   EXPECT_THAT(judge_one("commit_latency.p95 < 5ms", outcome).why, StartsWith("it is 2s; "));
   EXPECT_THAT(judge_one("commit_latency.p95 <= 2s", outcome).why, StartsWith("it is 2.0004s; "));
   EXPECT_THAT(judge_one("commit_latency.p99.9 < 5s", outcome).why, StartsWith("it is infinite"));
-  EXPECT_EQ(judge_one("commit_latency.p95 < 5s", outcome_of(0, 0)).why, "no version has settled");
+  EXPECT_EQ(judge_one("commit_latency.p95 < 5s", outcome_of(0, 0)).why,
+            "no version was committed or lost yet");
 }
 
 }  // namespace

@@ -146,8 +146,7 @@ std::string remarks(const Limit& limit) {
     versions += row.versions;
     never_entered += row.never_entered;
   }
-  if (never_entered > 0)
-    text += fmt::format(" {} of {} versions never entered the cluster.", never_entered, versions);
+  if (never_entered > 0) text += fmt::format(" {} of {} versions reached no node.", never_entered, versions);
   return text;
 }
 
@@ -204,7 +203,7 @@ std::string to_text(const Limit& limit, const TextStyle& style) {
       std::ranges::all_of(limit.rows, [](const LimitRow& row) { return row.never_entered == 0; });
   std::vector<Table::Column> columns = {
       {"runs", Align::right}, {"committed", Align::right, 1}, {"rate", Align::right}};
-  if (!all_entered) columns.push_back({"never entered", Align::right});
+  if (!all_entered) columns.push_back({"reached no node", Align::right});
   columns.push_back({"", Align::left});
   Table table(limit_columns(limit, columns));
   for (const LimitRow& row : limit.rows) {

@@ -120,15 +120,21 @@ std::string expectations(const Result& result, const TextStyle& style) {
       width_of_names = std::max(width_of_names, width(plain_name_of(result, i)));
     }
   }
+  const auto head_of = [&](std::size_t i) {
+    const std::string_view name = plain_name_of(result, i);
+    return (name.empty() ? "" : fmt::format("{:<{}}  ", name, width_of_names)) + in_full(all[i]);
+  };
+  std::size_t width_of_heads = 0;
+  for (const std::size_t i : listed) width_of_heads = std::max(width_of_heads, width(head_of(i)));
   std::string text;
   for (const std::size_t i : listed) {
-    const std::string_view name = plain_name_of(result, i);
-    const std::string head =
-        (name.empty() ? "" : fmt::format("{:<{}}  ", name, width_of_names)) + in_full(all[i]);
+    const std::string head = head_of(i);
     const std::string why = is_plain_pass(result, i) ? "" : all[i].why;
-    const bool fits = 5 + width(head) + 2 + width(why) <= style.width;
     text += fmt::format("  {}  {}", mark_of(all[i], style), wrapped(head, 5, style.width));
-    if (!why.empty()) text += fits ? "  " + why : "\n       " + wrapped(why, 7, style.width);
+    if (!why.empty())
+      text += 5 + width_of_heads + 2 + width(why) <= style.width
+                  ? std::string(width_of_heads - width(head) + 2, ' ') + why
+                  : "\n       " + wrapped(why, 7, style.width);
     text += '\n';
   }
   if (skipped.empty()) return text;

@@ -103,7 +103,7 @@ std::string explain(const Demand& demand, double wrong_fail, const scenario::Sce
   const auto lost = std::ranges::count_if(outcome.versions, [](const measure::VersionRecord& version) {
     return version.end == measure::End::lost && version.never_entered();
   });
-  if (lost > 0) seen += fmt::format("; {} never entered the cluster", lost);
+  if (lost > 0) seen += fmt::format("; {} reached no node", lost);
   if (verdict != Verdict::inconclusive) return seen;
   const bool is_in_doubt =
       judge(demand.at_worst, demand.goal, wrong_fail) != judge(demand.at_best, demand.goal, wrong_fail);

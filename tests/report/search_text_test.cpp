@@ -1,0 +1,86 @@
+// What people and CI systems see of a search.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "results/report/tried.hpp"
+
+namespace hearsay::report {
+namespace {
+
+class TextOfASearch : public ::testing::Test {
+ protected:
+  using Of = record::Item::Of;
+  using End = record::Test::End;
+
+  /// "calm" passes with two warnings, "partition" fails, and "loss" never runs.
+  TextOfASearch() {
+    const record::Item failure = {Of::failure, "never-merges"};
+    record::Test& calm =
+        record_.tests["calm"] = {.end = End::passed, .text = "all", .brief = "brief", .at = 1};
+    calm.facts = {.runs = 1,
+                  .passed = 1,
+                  .bugs = {{{Of::warning, "one"}, {.at = 1}}, {{Of::warning, "two"}, {.at = 1}}},
+                  .counts = {{{Of::check, "crashes"}, 1}, {{Of::check, "who is believed alive"}, 1}}};
+    record::Test& partition = record_.tests["partition"] = {.end = End::flawed, .at = 2, .place = 1};
+    partition.facts = {.runs = 1, .bugs = {{failure, {.at = 2, .text = "the evidence", .brief = "a split"}}}};
+    record_.tests["loss"].place = 2;
+    record_.wanted[{Of::fault, "drop"}] = {"the fault drop", "more --runs"};
+    record_.examples[failure] = {.test = "partition",
+                                 .text = "the evidence",
+                                 .story = {"1s  a cut"},
+                                 .folder = "kept",
+                                 .repeat = "hearsay run kept/scenario.toml",
+                                 .check = "who is believed alive"};
+    record_.parts[1] = {.is_finished = true, .has_stopped = true};
+  }
+
+  std::string terminal() const {
+    const record::Summary summary = record::summarize(record_);
+    return text_of_lines(summary.lines, {}) + summary_of(summary, {});
+  }
+
+  record::Record record_;
+};
+
+TEST_F(TextOfASearch, CountsEachTestOnceAndEndsWithTheVerdict) {
+  EXPECT_THAT(terminal(),
+              ::testing::EndsWith("Tests: 1 failed, 1 warned, 1 skipped. --keep-going runs the rest.\n"
+                                  "1 failure was found in 2 runs.\nVerdict: fail\n"));
+}
+
+TEST_F(TextOfASearch, TellsTheEvidenceOfAFailureOnlyIfNoTimelineDoes) {
+  EXPECT_THAT(terminal(), ::testing::HasSubstr("✗  partition        a split\n"));
+  EXPECT_THAT(terminal(), ::testing::Not(::testing::HasSubstr("he evidence")));
+  record_.examples.begin()->second.story.clear();
+  EXPECT_THAT(terminal(), ::testing::HasSubstr("The evidence."));
+}
+
+TEST_F(TextOfASearch, ShowsTheWallTimeOnlyOnATerminal) {
+  const record::Summary summary = record::summarize(record_);
+  EXPECT_THAT(summary_of(summary, {.is_terminal = true}, {.spent = 3 * kSecond}),
+              ::testing::HasSubstr("in 2 runs (3.0s)."));
+  EXPECT_EQ(summary_of(summary, {}, {.spent = 3 * kSecond}), summary_of(summary, {}));
+}
+
+TEST_F(TextOfASearch, JunitHasTheTimeOfEachTestOnce) {
+  const TestSuite suite = test_suite(
+      Tried{.summary = record::summarize(record_), .spent = {{"calm", kSecond}, {"partition", 2 * kSecond}}});
+  EXPECT_EQ(suite.seconds, 3);
+  EXPECT_THAT(junit_xml({suite}), ::testing::AllOf(::testing::HasSubstr(R"(name="calm" time="1.000")"),
+                                                   ::testing::HasSubstr(R"(name="partition" time="2.000")")));
+}
+
+TEST_F(TextOfASearch, ThePageLeadsWithFailuresAndPropertiesAndAdvisesNoMoreRuns) {
+  const record::Nights nights = {{{record_}}};
+  const std::string page = to_html(nights, record::histories_of(nights), "page.html");
+  EXPECT_LT(page.find("never-merges"), page.find("<code>one</code>"));
+  EXPECT_THAT(page, ::testing::AllOf(::testing::HasSubstr("✓ held<td>no node crashed or hung"),
+                                     ::testing::HasSubstr("✗ failed<td>membership converges"),
+                                     ::testing::Not(::testing::HasSubstr("more --runs"))));
+}
+
+}  // namespace
+}  // namespace hearsay::report
