@@ -7,6 +7,7 @@
 #include <string>
 
 #include "tests/cli/servers.hpp"
+#include "tests/support/needs.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -77,80 +78,79 @@ TEST_F(Identities, AGroupNamedLifeInOnlyOnePatternIsAnOrdinaryGroup) {
 }
 
 TEST_F(Identities, AnOwnPatternOrFilterForTheMembersOfNatsSeesTheRawAnswer) {
-  for (const char* const own : {
-    R"(nodes.members.match='"ip": ?"([^"]+)" ')", "nodes.members.jq='.routes[]
-        ?.ip'"}) EXPECT_EQ( hearsay(
-             {"run", "nats", "--repeat", "1", "--set", "cluster.nodes=3", "--set", own})
-             .exit_code,
-        0) << own;
+  HEARSAY_NEEDS("nats-server");
+  for (const char* const own :
+       {R"~(nodes.members.match='"ip": ?"([^"]+)"')~", "nodes.members.jq='.routes[]?.ip'"}) {
+    const Ended ended = hearsay({"run", "nats", "--repeat", "1", "--set", "cluster.nodes=3", "--set", own});
+    EXPECT_EQ(ended.exit_code, 0) << own << ended.err;
+  }
 }
 
 TEST_F(Identities, AFilterThatCannotWorkIsNamed) {
-    EXPECT_THAT(restarted(described("", ".[] | (")).err, HasSubstr("is not a filter for jq 1."));
-    EXPECT_THAT(restarted(described("", ".members[]")).err, HasSubstr("Cannot index array"));
-    EXPECT_THAT(restarted(described("", ".[] | select(.id == 9007199254740993)")).err,
-                HasSubstr("Put that in quotes"));
+  EXPECT_THAT(restarted(described("", ".[] | (")).err, HasSubstr("is not a filter for jq 1."));
+  EXPECT_THAT(restarted(described("", ".members[]")).err, HasSubstr("Cannot index array"));
+  EXPECT_THAT(restarted(described("", ".[] | select(.id == 9007199254740993)")).err,
+              HasSubstr("Put that in quotes"));
 }
 
 TEST_F(Identities, TheErrorOfAFilterIsNeitherACrashNorAPass) {
-    const Ended alone = command(
-        "run", described("nulls") + fault("death", "kill", "nodes = [1, 2]\nat = '2s'"), {"--repeat", "1"});
-    EXPECT_EQ(alone.exit_code, 2) << alone.out;
-    EXPECT_THAT(alone.out, HasSubstr("the jq filter of \"members\""));
-    const std::string always =
-        "invariants.keys = { http = 'GET /members', jq = 'all(.[]; .key)', always = true }\n";
-    const Ended cut = command(
-        "run", described("nulls") + always + fault("cut", "partition", "between = [0, '*']\nfor = '8s'"),
-        {"--repeat", "1"});
-    EXPECT_EQ(cut.exit_code, 2) << cut.out;
+  const Ended alone = command("run", described("nulls") + fault("death", "kill", "nodes = [1, 2]\nat = '2s'"),
+                              {"--repeat", "1"});
+  EXPECT_EQ(alone.exit_code, 2) << alone.out;
+  EXPECT_THAT(alone.out, HasSubstr("the jq filter of \"members\""));
+  const std::string always =
+      "invariants.keys = { http = 'GET /members', jq = 'all(.[]; .key)', always = true }\n";
+  const Ended cut = command(
+      "run", described("nulls") + always + fault("cut", "partition", "between = [0, '*']\nfor = '8s'"),
+      {"--repeat", "1"});
+  EXPECT_EQ(cut.exit_code, 2) << cut.out;
 }
 
 TEST_F(Identities, TheErrorOfAFilterLeavesTimesAndBoundsUnknown) {
-    const std::string death = fault("death", "kill", "nodes = [1, 2]\nat = '2s'\nrestart_after = '20s'");
-    EXPECT_EQ(
-        command("run", described("nulls") + death + expect("detection <= 10s"), {"--repeat", "1"}).exit_code,
-        2);
-    const std::string bounded =
-        "invariants.key = { http = 'GET /id', jq = '.key | startswith(\"k2\") or error', within = '1s' }\n";
-    EXPECT_EQ(
-        command("run", described("renews") + bounded + fault("nap", "pause", "nodes = 1\nfor = '100ms'"),
-                {"--repeat", "1"})
-            .exit_code,
-        2);
+  const std::string death = fault("death", "kill", "nodes = [1, 2]\nat = '2s'\nrestart_after = '20s'");
+  EXPECT_EQ(
+      command("run", described("nulls") + death + expect("detection <= 10s"), {"--repeat", "1"}).exit_code,
+      2);
+  const std::string bounded =
+      "invariants.key = { http = 'GET /id', jq = '.key | startswith(\"k2\") or error', within = '1s' }\n";
+  EXPECT_EQ(command("run", described("renews") + bounded + fault("nap", "pause", "nodes = 1\nfor = '100ms'"),
+                    {"--repeat", "1"})
+                .exit_code,
+            2);
 }
 
 TEST_F(Identities, OneFalseResultBreaksAnInvariant) {
-    const auto with = [&](const std::string& filter) {
-      return command("run", described("") + "invariants.all = { http = 'GET /id', jq = '" + filter + "' }\n",
-                     {"--repeat", "1"})
-          .exit_code;
-    };
-    EXPECT_EQ(with("true, true"), 0);
-    EXPECT_EQ(with("true, false"), 1);
+  const auto with = [&](const std::string& filter) {
+    return command("run", described("") + "invariants.all = { http = 'GET /id', jq = '" + filter + "' }\n",
+                   {"--repeat", "1"})
+        .exit_code;
+  };
+  EXPECT_EQ(with("true, true"), 0);
+  EXPECT_EQ(with("true, false"), 1);
 }
 
 TEST_F(Identities, ANodeMayTakeANewOneWithoutARestart) {
-    const Ended ended = command("run", described("renews"), {"--repeat", "1", "--set", "run.length=30s"});
-    EXPECT_EQ(ended.exit_code, 0) << ended.out;
+  const Ended ended = command("run", described("renews"), {"--repeat", "1", "--set", "run.length=30s"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.out;
 }
 
 TEST_F(Identities, InitDraftsRequestsForAnApi) {
-    EXPECT_THAT(draft_for("--token=open-sesame"),
-                AllOf(HasSubstr("\nheaders.Authorization = \"Bearer open-sesame\"\n"),
-                      HasSubstr("\nidentity = { http = \"GET /id\", jq = \".key\" }\n"),
-                      HasSubstr(R"(jq = '.[] | select(.state == "alive") | .key')"),
-                      HasSubstr("\nread = { http = \"GET /items\", jq = \".items[]?\"")));
+  EXPECT_THAT(draft_for("--token=open-sesame"),
+              AllOf(HasSubstr("\nheaders.Authorization = \"Bearer open-sesame\"\n"),
+                    HasSubstr("\nidentity = { http = \"GET /id\", jq = \".key\" }\n"),
+                    HasSubstr(R"(jq = '.[] | select(.state == "alive") | .key')"),
+                    HasSubstr("\nread = { http = \"GET /items\", jq = \".items[]?\"")));
 }
 
 TEST_F(Identities, InitDraftsRequestsForALogInJson) {
-    EXPECT_THAT(draft_for("no-api"),
-                AllOf(HasSubstr("\nidentity = { log = 'started (\\S+)'"),
-                      HasSubstr("\nmembers = { log = 'alive (\\S+)', gone = 'dead (\\S+)', jq = "),
-                      HasSubstr("\nread = { log = 'stored (\\d+)', jq = ")));
+  EXPECT_THAT(draft_for("no-api"),
+              AllOf(HasSubstr("\nidentity = { log = 'started (\\S+)'"),
+                    HasSubstr("\nmembers = { log = 'alive (\\S+)', gone = 'dead (\\S+)', jq = "),
+                    HasSubstr("\nread = { log = 'stored (\\d+)', jq = ")));
 }
 
 TEST_F(Identities, InitDraftsWholeViews) {
-    EXPECT_THAT(draft_for("no-api views"), HasSubstr("\nmembers = { log = 'others: \\[([^\\]]*)', match = "));
+  EXPECT_THAT(draft_for("no-api views"), HasSubstr("\nmembers = { log = 'others: \\[([^\\]]*)', match = "));
 }
 
 }  // namespace

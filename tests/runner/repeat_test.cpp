@@ -105,7 +105,7 @@ TEST_P(RunsTest, EndWhenTheyAreEnoughHoweverManyAtOnce) {
     return merged.runs >= 42;
   };
   Told watch;
-  const auto [all, thrown] = run_all(some_scenario(), 1000, jobs(), run, watch, enough);
+  const auto [all, thrown, spent] = run_all(some_scenario(), 1000, jobs(), run, watch, enough);
   EXPECT_EQ(thrown, nullptr);
   EXPECT_EQ(all->runs, looks.back());
   EXPECT_GE(all->runs, 42U);
@@ -120,7 +120,7 @@ TEST_P(RunsTest, ThatAreNeverEnoughAreAll) {
     return outcome_of(scenario.seed);
   };
   Told watch;
-  const auto [all, thrown] =
+  const auto [all, thrown, spent] =
       run_all(some_scenario(), 30, jobs(), run, watch, [](const measure::Outcome&) { return false; });
   EXPECT_EQ(thrown, nullptr);
   EXPECT_EQ(all->runs, 30U);
@@ -150,7 +150,7 @@ TEST_P(RunsTest, TheFirstThatIsInterruptedIsTheLastThatCounts) {
 
 TEST_P(RunsTest, AnInterruptionBetweenTwoLeavesThoseThatAreDone) {
   Told watch;
-  const auto [all, thrown] = run_all(
+  const auto [all, thrown, spent] = run_all(
       some_scenario(), 1'000, jobs(),
       [&](const scenario::Scenario& scenario, engine::Observer&) {
         if (scenario.seed == kFirstSeed + 4) watch.stop = true;
@@ -166,7 +166,7 @@ TEST_P(RunsTest, AnInterruptionBetweenTwoLeavesThoseThatAreDone) {
 TEST_P(RunsTest, AnInterruptionEndsAllThatRun) {
   Told watch;
   std::atomic<std::uint32_t> running = 0;
-  const auto [all, thrown] = run_all(
+  const auto [all, thrown, spent] = run_all(
       some_scenario(), 1'000, jobs(),
       [&](const scenario::Scenario& scenario, engine::Observer& observer) {
         if (++running == jobs()) watch.stop = true;
@@ -202,7 +202,7 @@ TEST_P(RunsTest, TheFirstExceptionInTheOrderOfSeedsIsThrown) {
 
 TEST_P(RunsTest, WhatEndedBeforeAnExceptionIsKept) {
   Told watch;
-  const auto [all, thrown] = run_all(
+  const auto [all, thrown, spent] = run_all(
       some_scenario(), 50, jobs(),
       [](const scenario::Scenario& scenario, engine::Observer&) {
         if (scenario.seed == kFirstSeed + 3) throw std::runtime_error("of run 3");
