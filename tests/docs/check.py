@@ -1,12 +1,18 @@
 #!/usr/bin/env python3
 """Runs the commands of a page, compares their output with the page, and checks its links.
 
-    tests/docs/check.py PROGRAM PAGE
+    tests/docs/check.py [--update] PROGRAM PAGE
 
-Each block of ```sh is run as a script, all in one folder. A block without a language that follows a block of commands
-is what they print: "…" stands for any text, and line breaks may differ. Each command must exit with 0, unless its
-comment ends with "exits with 1" or the like. Blocks of ```bash, which build or take long, are not run.
+Each block of ```sh is run as a script, all in one folder. Each command must exit with 0, unless its comment ends with
+"exits with 1" or the like. Blocks of ```bash, which build or take long, are not run.
+
+A block without a language that follows a block of ```sh is what its commands print in 100 columns. It must be exact,
+apart from ports, wall times, and the versions of programs. A line with only "…" stands for any lines that the page
+leaves out. --update writes the real output into each block that differs, unless the block has such a line.
 """
+import argparse
+import dataclasses
+import difflib
 import os
 import pathlib
 import re
@@ -16,6 +22,15 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+CUT = "…"
+
+# What differs from one machine or one moment to the next, and what stands in its place for the comparison.
+VARYING = [
+    (r"^program: .*(\n  .*)*", lambda line: re.sub(r"\s*\([^()]*\)", "", " ".join(line[0].split()))),
+    (r"\b(port |127\.0\.0\.1:)\d+", r"\1PORT"),
+    (r" \(\d+\.\ds\)\.$", "."),
+    (r" +$", ""),
+]
 
 # A cluster that runs until ^C ends with its block. It takes free ports. So
 # curl replaces the ports of the page by them: 8000 and up for nodes, 9000 for control.
@@ -27,7 +42,7 @@ port_of() { sed -n "s/^$1 //p" up.log | grep -o '[0-9]*$' | head -n 1; }
 hearsay() {
   (($#)) || { command hearsay || true; return 0; }
   [[ $1 == try && -z ${EXPECTED:-} ]] && set -- try --for 1s "${@:2}"
-  [[ " $* " == *" --against "* ]] && set -- "$@" --repeat 17  # not 50, which is slow
+  [[ " $* " == *" --against "* ]] && set -- "$@" --repeat 18  # not 50, which is slow
   if [[ $1 != up ]]; then
     local code=0
     command hearsay "$@" || code=$?
@@ -37,9 +52,10 @@ hearsay() {
   local words=("${@/:9000/:0}")
   words=("${words[@]/#8000/0}")
   rm --force up.log  # else an old log looks as if this cluster were ready
-  START_PORT=0 command hearsay "${words[@]}" >up.log 2>&1 &
+  START_PORT=0 command hearsay "${words[@]}" >up.log &
   trap "kill $!; wait $!" EXIT
   until grep --quiet 'Committed version 1' up.log; do kill -0 $! && sleep 0.02; done
+  cat up.log
 }
 curl() {
   local words=("$@") node
@@ -50,28 +66,36 @@ curl() {
 """
 
 
-def blocks(text):
-    """Each block of commands with the line where it begins, and what it prints, if the page shows that."""
-    found = [(text[: m.start()].count("\n") + 1, m[1], m[2]) for m in re.finditer(r"^```(\w*)\n(.*?)^```$", text, re.M | re.S)]
-    for (line, language, script), (_, next_language, printed) in zip(found, found[1:] + [(0, "none", "")]):
-        if language == "sh":
-            script = re.sub(r"^hearsay .*#.*exits with (\d+)$", r"EXPECTED=\1 \g<0>", script, flags=re.M)
-            yield line, script, printed if next_language == "" else None
+@dataclasses.dataclass
+class Example:
+    line: int
+    script: str
+    output: re.Match | None  # the block that shows what the script prints; its group "text" has that
+
+
+def examples(page):
+    blocks = list(re.finditer(r"^```(?P<language>\w*)\n(?P<text>.*?)^```$", page, re.M | re.S))
+    for block, following in zip(blocks, blocks[1:] + [None]):
+        if block["language"] == "sh":
+            script = re.sub(r"^hearsay .*#.*exits with (\d+)$", r"EXPECTED=\1 \g<0>", block["text"], flags=re.M)
+            shows_output = following and not following["language"]
+            yield Example(page.count("\n", 0, block.start()) + 1, script, following if shows_output else None)
+
+
+def comparable_lines(text):
+    for pattern, replacement in VARYING:
+        text = re.sub(pattern, replacement, text, flags=re.M)
+    return text.strip("\n").splitlines()
 
 
 def matches(printed, shown):
-    """Whether the parts between the "…" come one after the other, the first at the start and the last at the end."""
-    text, (first, *others) = " ".join(printed.split()), [" ".join(part.split()) for part in shown.split("…")]
-    if not others:
-        return text == first
-    if not text.startswith(first) or not text.endswith(others[-1]):
-        return False
-    at = len(first)
-    for part in others[:-1]:
-        at = text.find(part, at) + len(part)
-        if at < len(part):
-            return False
-    return at <= len(text) - len(others[-1])
+    pattern = "".join(r"(?:.*\n)*?" if line == CUT else re.escape(line) + "\n" for line in comparable_lines(shown))
+    return re.fullmatch(pattern, "".join(line + "\n" for line in comparable_lines(printed))) is not None
+
+
+def difference(printed, shown):
+    return "\n".join(difflib.unified_diff(comparable_lines(shown), comparable_lines(printed), "the page", "the program",
+                                          lineterm=""))
 
 
 def prepare(folder, page):
@@ -89,35 +113,54 @@ def prepare(folder, page):
         (folder / name).write_text(text)
 
 
+def prose_of(path):
+    return re.sub(r"(?ms)^```.*?^```", "", path.read_text())
+
+
 def broken_links(page):
     """Links to files of the repository that are not there, or that lack the heading."""
-    prose = re.sub(r"(?ms)^```.*?^```", "", page.read_text())
-    for path, heading in re.findall(r"\]\(([^):#]*)(?:#([^)]*))?\)", prose):
+    for path, heading in re.findall(r"\]\(([^):#]*)(?:#([^)]*))?\)", prose_of(page)):
         target = page.parent / path if path else page
         if not target.exists():
             yield path
         elif heading:
-            headings = re.findall(r"^#+ (.*)$", target.read_text(), re.M)
+            headings = re.findall(r"^#+ (.*)$", prose_of(target), re.M)
             if heading not in [re.sub(r"[^\w -]", "", each.lower()).replace(" ", "-") for each in headings]:
                 yield f"{path}#{heading}"
 
 
+def run(script, folder, program):
+    environment = dict(os.environ, PATH=f"{program.resolve().parent}:{os.environ['PATH']}", COLUMNS="100")
+    return subprocess.run(["bash", "-c", PRELUDE + script], cwd=folder, env=environment, text=True, timeout=300,
+                          stdin=subprocess.DEVNULL, capture_output=True)
+
+
 def main():
-    program, page = pathlib.Path(sys.argv[1]).resolve(), pathlib.Path(sys.argv[2])
-    environment = dict(os.environ, PATH=f"{program.parent}:{os.environ['PATH']}", COLUMNS="80")
-    broken = list(broken_links(page))
-    wrong = len(broken)
-    print(*(f"{page}: there is no {link}" for link in broken), sep="\n")
-    with tempfile.TemporaryDirectory() as name:
-        prepare(pathlib.Path(name), page.read_text())
-        for line, script, shown in blocks(page.read_text()):
-            ended = subprocess.run(["bash", "-c", PRELUDE + script], cwd=name, env=environment, text=True, timeout=300,
-                                   stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-            if ended.returncode == 0 and (shown is None or matches(ended.stdout, shown)):
-                continue
-            wrong += 1
-            print(f"{page}:{line}: exit code {ended.returncode}\n{script}\nprints\n{ended.stdout}{ended.stderr}")
-    sys.exit(wrong > 0)
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--update", action="store_true")
+    parser.add_argument("program", type=pathlib.Path)
+    parser.add_argument("page", type=pathlib.Path)
+    options = parser.parse_args()
+    page = options.page.read_text()
+    problems = [f"{options.page}: there is no {link}" for link in broken_links(options.page)]
+    updates = []
+    with tempfile.TemporaryDirectory() as folder:
+        prepare(pathlib.Path(folder), page)
+        for example in examples(page):
+            ended = run(example.script, folder, options.program)
+            place = f"{options.page}:{example.line}:\n{example.script}"
+            if ended.returncode != 0:
+                problems.append(f"{place}exits with {ended.returncode}, and prints\n{ended.stdout}{ended.stderr}")
+            elif example.output and not matches(ended.stdout, shown := example.output["text"]):
+                if options.update and CUT not in shown.splitlines():
+                    updates.append((example.output.span("text"), ended.stdout.strip("\n") + "\n"))
+                else:
+                    problems.append(f"{place}prints something else:\n{difference(ended.stdout, shown)}")
+    for (start, end), printed in reversed(updates):
+        page = page[:start] + printed + page[end:]
+    if updates:
+        options.page.write_text(page)
+    sys.exit("\n\n".join(problems) or 0)
 
 
 if __name__ == "__main__":
