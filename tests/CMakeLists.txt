@@ -143,7 +143,7 @@ if(NOT HEARSAY_LINT)
 endif()
 
 # engine/example_test.cpp includes the exact example of this page.
-set(page ${PROJECT_SOURCE_DIR}/docs/add-a-protocol.md)
+set(page ${PROJECT_SOURCE_DIR}/docs/contributing/add-a-protocol.md)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${page})
 file(READ ${page} example)
 string(REGEX REPLACE ".*```cpp\n([^`]*)```.*" "\\1" example "${example}")
@@ -189,7 +189,8 @@ endif()
 
 # The program must print what the documents show.
 if(NOT HEARSAY_SANITIZE)
-  file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/*.md ${PROJECT_SOURCE_DIR}/docs/*.md)
+  file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/*.md ${PROJECT_SOURCE_DIR}/docs/*.md
+       ${PROJECT_SOURCE_DIR}/docs/contributing/*.md)
   list(REMOVE_ITEM pages docs/reference.md)
   foreach(page ${pages})
     add_test(NAME ${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs/check.py $<TARGET_FILE:hearsay> ${PROJECT_SOURCE_DIR}/${page})

@@ -1,6 +1,6 @@
 #pragma once
 
-// Runs the shards of a command as the tasks of a job array: docs/ci.md.
+// Runs the shards of a command as the tasks of a job array: docs/nights.md.
 
 #include <cstdint>
 #include <string>

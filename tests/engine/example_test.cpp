@@ -1,4 +1,4 @@
-#include "example/flood.cpp"  // from docs/add-a-protocol.md
+#include "example/flood.cpp"  // from docs/contributing/add-a-protocol.md
 
 #include <gtest/gtest.h>
 

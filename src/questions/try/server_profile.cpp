@@ -23,8 +23,8 @@ constexpr Duration kQuietOfTry = 90 * kSecond;  // many servers repair, or try a
 constexpr Duration kHalfMinute = 30 * kSecond;
 
 /// The cheap tests run in this order, which puts those first that find most bugs for their work.
-/// docs/benchmarks.md has the figures. A variant follows the test that it varies. The expensive tests come
-/// last.
+/// docs/contributing/benchmarks.md has the figures. A variant follows the test that it varies. The expensive
+/// tests come last.
 constexpr auto kOrderOfTests = std::to_array<std::string_view>(
     {"calm",           "partition",     "dead machine",  "rolling restart", "loss",           "leave",
      kDeadNode,        "restart",       "crash",         "old values",      "frozen node",    "wrong clock",

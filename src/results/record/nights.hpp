@@ -1,6 +1,6 @@
 #pragma once
 
-// A file of nights keeps the records of many searches, with any seeds and builds. See docs/ci.md.
+// A file of nights keeps the records of many searches, with any seeds and builds. See docs/nights.md.
 
 #include <cstdint>
 #include <map>

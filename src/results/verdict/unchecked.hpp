@@ -1,7 +1,7 @@
 #pragma once
 
-// Where the model of Serf has been compared with the real program, and where it has not. docs/studies.md has
-// the comparison.
+// Where the model of Serf has been compared with the real program, and where it has not.
+// docs/contributing/studies.md has the comparison.
 
 #include <string>
 #include <vector>
