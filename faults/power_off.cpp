@@ -26,7 +26,7 @@ std::vector<Drawing> drawings_of_power_off() {
            .weight = 2,
            .has_length = false},
           {.name = "replace",
-           .noun = "an empty folder",
+           .noun = "an empty data directory",
            .keys = [](const Draw&, const Stage& stage) { return "state = \"wipe\"\n" + stage.one(); },
            .fits = [](const Stage& stage) { return stage.can_join(); },
            .place = Place::destruction}};

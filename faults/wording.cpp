@@ -194,7 +194,7 @@ std::string Wording::restart() {
   if (!rule_.has(kRestart) && !rule_.ramps(kRestart))
     return kind_.takes_down != nullptr ? ", permanently" : "";
   return fmt::format(". Start again after {}, with {} {}{}", take(kRestart), wipes ? "an empty" : "the same",
-                     has_programs_ ? "folder" : "state", moves ? ", at a new address" : "");
+                     has_programs_ ? "data directory" : "state", moves ? ", at a new address" : "");
 }
 
 /// Whether the selector means the same known nodes each time that the fault starts.

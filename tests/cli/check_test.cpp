@@ -255,7 +255,7 @@ TEST_F(Check, WhatIsNotSureYetIsNoPass) {
   const Ended fewer = check({"--loss", "50%", "--repeat", "12"}, kFew);
   EXPECT_EQ(fewer.exit_code, 2);
   EXPECT_THAT(fewer.out,
-              AllOf(HasSubstr("not statistically significant yet, but possibly worse: commit rate"),
+              AllOf(ContainsRegex("not statistically significant yet, but possibly worse:[ \n]+commit rate"),
                     HasSubstr("commit_rate >= 85% held before the change")));
   update(kFew, "12");
   const Ended all = check({"--loss", "50%"}, kFew);

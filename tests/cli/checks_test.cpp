@@ -42,8 +42,8 @@ read = { send = "all\n", match = 'k(\d+)=(\d+)', every = "1s" }
 TEST_F(MoreChecks, AMapConvergesAndKeepsItsDeletes) {
   const Ended right = command("run", map("", split_ + expect("staleness.max <= 30s")));
   EXPECT_EQ(right.exit_code, 0) << right.out << right.err;
-  EXPECT_THAT(right.out,
-              AllOf(HasSubstr("60 committed"), HasSubstr("converged all live nodes serve the same values")));
+  EXPECT_THAT(right.out, AllOf(HasSubstr("60 reached all nodes"),
+                               HasSubstr("✓ all nodes serve the same values converged")));
   const Ended wrong = command("run", map(" --forget 3", split_), {"--repeat", "3"});
   EXPECT_EQ(wrong.exit_code, 1);
   EXPECT_THAT(wrong.out, HasSubstr("a deleted key comes back"));

@@ -104,6 +104,9 @@ class AllCommands {
     add_up(app_, exit_code_);
     add_list(app_, exit_code_);
     add_init(app_, exit_code_);
+    add_try(app_, exit_code_, "");
+    add_test(app_, exit_code_);
+    add_merge(app_, exit_code_, "");
   }
 
   /// Calls `each` with every option of every command, with the name of the command.

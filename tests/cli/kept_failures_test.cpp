@@ -127,7 +127,7 @@ TEST_F(KeptFailures, OnlyANewSearchReplacesTheNumberedSubfolders) {
   const std::string first = file("hearsay-failure/scenario.toml");
   const std::string second = file("hearsay-failure/2/report.md");
   EXPECT_THAT(here({"run", "hearsay-failure/2/scenario.toml", "--keep", "hearsay-failure"}).out,
-              HasSubstr("open hearsay-failure/2/page.html"));
+              HasSubstr("Logs        hearsay-failure/2/page.html"));
   EXPECT_EQ(file("hearsay-failure/scenario.toml"), first);
   EXPECT_EQ(here({"run", "hearsay-failure/scenario.toml", "--keep", "hearsay-failure"}).exit_code, 1);
   EXPECT_EQ(bugs_in(file("hearsay-failure/2/report.md")), bugs_in(second));

@@ -86,7 +86,7 @@ TEST_F(Liveness, TryCountsItsRunsByPurpose) {
 
 TEST_F(Liveness, AServerMaySendItsNewsOnlyWhenWritesStop) {
   EXPECT_THAT(run(server("gathers", kFromLog + expect("undelivered == 0"))).out,
-              HasSubstr("✓ undelivered == 0"));
+              ::testing::ContainsRegex("✓ [a-z ]+ undelivered == 0"));
 }
 
 TEST_F(Liveness, NewWritesThatArriveLateWarn) {
@@ -150,8 +150,8 @@ TEST_F(Liveness, ALostFileDoesNotExcuseWhatTheSilenceHasCaused) {
                           fault("down", kind, "nodes = 2\nat = '2s'\nrestart_after = '5s'\nstate = 'keep'")))
         .out;
   };
-  EXPECT_THAT(after("power-off"), HasSubstr("✗ mistaken == 0"));
-  EXPECT_THAT(after("kill"), HasSubstr("✓ mistaken == 0"));
+  EXPECT_THAT(after("power-off"), ::testing::ContainsRegex("✗ [a-z ]+ mistaken == 0"));
+  EXPECT_THAT(after("kill"), ::testing::ContainsRegex("✓ [a-z ]+ mistaken == 0"));
 }
 
 TEST_F(Liveness, AnExceptionEndsWhenTheClusterIsRightAgain) {
@@ -161,8 +161,8 @@ TEST_F(Liveness, AnExceptionEndsWhenTheClusterIsRightAgain) {
                               cut() + steps));
   };
   EXPECT_EQ(with("5", "").exit_code, 0);
-  EXPECT_THAT(with("5", told("50s")).out, HasSubstr("✗ breaches == 0"));
-  EXPECT_THAT(with("1000", "").out, HasSubstr("✗ broken == 0"));
+  EXPECT_THAT(with("5", told("50s")).out, ::testing::ContainsRegex("✗ [a-z ]+ breaches == 0"));
+  EXPECT_THAT(with("1000", "").out, ::testing::ContainsRegex("✗ [a-z ]+ broken == 0"));
 }
 
 TEST_F(Liveness, AnExceptionDoesNotHideTheBreachOfAnotherAction) {
@@ -174,11 +174,11 @@ TEST_F(Liveness, AnExceptionDoesNotHideTheBreachOfAnotherAction) {
   };
   const std::string calm = "within = '5s', calm = '3s'";
   const std::string doubt = "not checked: the invariant \"serving\": node 0 broke it at";
-  EXPECT_THAT(with("5", calm), HasSubstr("✗ breaches == 0"));
+  EXPECT_THAT(with("5", calm), ::testing::ContainsRegex("✗ [a-z ]+ breaches == 0"));
   EXPECT_THAT(with("5", "within = '5s'"), HasSubstr(doubt));
   EXPECT_THAT(with("0", calm), HasSubstr(doubt)) << "the partition may still break it";
   EXPECT_THAT(with("5", calm, fault("again", "partition", "between = [0, '*']\nat = '20s'\nfor = '5s'")),
-              HasSubstr("✓ breaches == 0"));
+              ::testing::ContainsRegex("✓ [a-z ]+ breaches == 0"));
 }
 
 TEST_F(Liveness, EachBoundThatWasNotJudgedIsNamed) {
@@ -197,8 +197,8 @@ TEST_F(Liveness, TheRequestForAnEffectMayWaitForIt) {
                           within + "' }\n" + told("1s")))
         .out;
   };
-  EXPECT_THAT(with("10s"), HasSubstr("✓ late_actions"));
-  EXPECT_THAT(with("7s"), HasSubstr("✗ late_actions"));
+  EXPECT_THAT(with("10s"), ::testing::ContainsRegex("✓ [a-z ]+ late_actions == 0"));
+  EXPECT_THAT(with("7s"), ::testing::ContainsRegex("✗ [a-z ]+ late_actions == 0"));
 }
 
 TEST_F(Liveness, AStepThatRepeatsAnActionKeepsToItsCalm) {
@@ -223,7 +223,7 @@ TEST_F(Liveness, CalmSaysHowSoonAnActionIsJudged) {
 TEST_F(Liveness, ActionsThatOverlapOnlyWarn) {
   const Ended ended = run(server("", kMembers + repair("within = '3s'") + told("1s") + told("1.1s")));
   EXPECT_THAT(ended.out, HasSubstr("during another action"));
-  EXPECT_THAT(ended.out, Not(HasSubstr("✓ late_actions")));
+  EXPECT_THAT(ended.out, Not(::testing::ContainsRegex("✓ [a-z ]+ late_actions == 0")));
   EXPECT_NE(ended.exit_code, 1);
 }
 

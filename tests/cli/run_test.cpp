@@ -45,7 +45,7 @@ TEST_F(RunCommand, PassEndsWith0) {
   const Ended ended = run(quick("[[expect]]\nthat = \"lost == 0\"\n"));
   EXPECT_EQ(ended.exit_code, 0);
   EXPECT_THAT(ended.out,
-              AllOf(StartsWith(folder_.path("it.toml") + ": seed 1, world live, 4 nodes, 5 versions\n"),
+              AllOf(StartsWith(folder_.path("it.toml") + ": seed 1, 4 nodes (built-in, live), 5 versions\n"),
                     HasSubstr("5 published: 5 committed, 0 lost"), HasSubstr("verdict: pass")));
   EXPECT_THAT(ended.err, IsEmpty());
 }
@@ -53,14 +53,15 @@ TEST_F(RunCommand, PassEndsWith0) {
 TEST_F(RunCommand, AFailedExpectationEndsWith1AndTheCommandToRepeat) {
   const Ended ended = run(quick(kWillFail), {"--seed", "7", "--set", "gossip.rounds=2"});
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, EndsWith(fmt::format("hearsay run {} --world live --seed 7 --set gossip.rounds=2\n",
+  EXPECT_THAT(ended.out, EndsWith(fmt::format("hearsay run {} --world live --seed 7 --set gossip.rounds=2\n1 "
+                                              "of 1 expectation failed in 1 run.\nverdict: fail\n",
                                               folder_.path("it.toml"))));
 }
 
 TEST_F(RunCommand, TheCommandToRepeatTakesNoFileForAnOption) {
   folder_.write("-x.toml", quick(kWillFail));
   const Ended ended = hearsay({"run", "--world", "sim", "--", "-x.toml"}, {.folder = folder_.path("")});
-  EXPECT_THAT(ended.out, EndsWith(" run ./-x.toml --world sim --seed 1\n"));
+  EXPECT_THAT(ended.out, HasSubstr(" run ./-x.toml --world sim --seed 1\n"));
 }
 
 TEST_F(RunCommand, ExpectationsMayNameTheFaultThatLossAdds) {

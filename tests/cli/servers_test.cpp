@@ -82,8 +82,8 @@ TEST_F(Servers, OnlyAReadThatShowsAllSeesWhatARestartLost) {
                                     "served the version, and its data was wiped"));
   const Ended followed = command("run", server("once", kFromLog + crash() + expect("recovery <= 1s")));
   EXPECT_EQ(followed.exit_code, 0);
-  EXPECT_THAT(followed.out, AllOf(HasSubstr("8 published: 8 committed"),
-                                  HasSubstr("not checked: 2 versions that node 2 did not show")));
+  EXPECT_THAT(followed.out, AllOf(HasSubstr("8 acknowledged: 8 reached all nodes"),
+                                  HasSubstr("not checked: 2 writes that node 2 did not show")));
 }
 
 TEST_F(Servers, AWriteThatIsNotAcknowledgedIsNotJudged) {
@@ -117,7 +117,8 @@ TEST_F(Servers, OneProcessMayHoldAllNodes) {
   const std::string scenario =
       "clients.quiet = '1s'\n[nodes]\nport = 9000\none_process = true\nread = { wire = '^(\\d+)$' }\n"
       "command = 'python3 -S " HEARSAY_SOURCE_DIR "/tests/programs/one_process.py {port} {count}'\n";
-  EXPECT_THAT(command("run", scenario).out, AllOf(HasSubstr("10 committed"), HasSubstr("by \"wire\"")));
+  EXPECT_THAT(command("run", scenario).out,
+              AllOf(HasSubstr("10 reached all nodes"), HasSubstr("by \"wire\"")));
   const Ended deaf = command("run", scenario + fault("deaf", "drop", "probability = 1\nto = 3"));
   EXPECT_EQ(deaf.exit_code, 1);
   EXPECT_THAT(deaf.out, ContainsRegex("node 3 lacks version .* \"deaf\" dropped [0-9]+ messages to node 3"));
@@ -198,7 +199,8 @@ write   = { send = "PUBLISH news v{version}\r\nQUIT\r\n" }
 read    = { send = "SUBSCRIBE news\r\n", match = '^v(\d+)' }
 )" + fault("split", "partition", "between = [2, '*']\nat = '5500ms'\nfor = '15s'"));
   EXPECT_EQ(ended.exit_code, 1) << ended.err;
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("5 committed, 5 lost"), HasSubstr("lacks version 6 at the end")));
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("5 reached all nodes in time, 5 did not"),
+                               HasSubstr("lacks version 6 at the end")));
 }
 
 }  // namespace

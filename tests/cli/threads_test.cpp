@@ -57,7 +57,7 @@ TEST_F(Threads, TheCheckForLeaksHoldsNoStopUp) {
   const Ended ran = play(built("-fsanitize=address", "env.ASAN_OPTIONS = 'detect_leaks=1'\n") +
                          fault("stop", "stop", "nodes = 1\nat = '1s'"));
   EXPECT_EQ(ran.exit_code, 0) << ran.out << ran.err;
-  EXPECT_THAT(ran.out, HasSubstr("reports == 0 it is 0"));
+  EXPECT_THAT(ran.out, HasSubstr("✓ no sanitizer reports a bug reports == 0"));
   EXPECT_THAT(text_of(folder_.path("kept/history.jsonl")), HasSubstr("has left"));
 }
 

@@ -137,7 +137,7 @@ TEST_F(Try, FindsAProgramThatForgetsWhenItIsLeftAlone) {
   const Searched trial = tried([](const Scenario& scenario) {
     return outcome_with(scenario, quiet_of(scenario) > 100 * kSecond ? 1 : 0);
   });
-  EXPECT_THAT(trial.example().thresholds, Contains(HasSubstr("survives a quiet time of ")));
+  EXPECT_THAT(trial.example().thresholds, Contains(HasSubstr("survives a recovery period of ")));
 }
 
 TEST_F(Try, SaysThatMaelstromHasNoWrongClocks) {
@@ -210,7 +210,7 @@ TEST_F(Try, GivesUpOnNodesThatNeverComeToRest) {
   });
   EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(trial.summary.undecided, ElementsAre("calm"));
-  EXPECT_THAT(lines_, ElementsAre(HasSubstr("the nodes do not come to rest")));
+  EXPECT_THAT(lines_, ElementsAre(HasSubstr("the nodes cause a traffic storm")));
 }
 
 TEST_F(Try, AimsAFaultAtRareTrafficAndSaysIfItStillHitsNothing) {

@@ -37,8 +37,9 @@ Comparison three() {
 
 TEST(ComparisonText, ShowsOneRowASetting) {
   const std::string text = to_text(three(), {.width = 200});
-  EXPECT_THAT(text, AllOf(StartsWith("bad wifi  gossip.fanout  message loss  rate"), HasSubstr("reference"),
-                          HasSubstr("-25.0 (-40.0..-10.0)"), HasSubstr("worse"), Not(HasSubstr("\x1b"))));
+  EXPECT_THAT(
+      text, AllOf(StartsWith("\nbad wifi  gossip.fanout  message loss  commit rate"), HasSubstr("reference"),
+                  HasSubstr("-25.0 (-40.0..-10.0)"), HasSubstr("worse"), Not(HasSubstr("\x1b"))));
   EXPECT_THAT(text, HasSubstr("············○·····"));
   EXPECT_THAT(to_text(three(), {.colour = true, .width = 200}), HasSubstr("\x1b[31mworse\x1b[0m"));
 }
@@ -64,7 +65,7 @@ TEST(ComparisonText, BearsNothing) {
   EXPECT_THAT(to_text(Comparison{}, {.width = 200}), HasSubstr("rate"));
   Comparison comparison;
   comparison.rows.resize(1);
-  EXPECT_THAT(to_text(comparison, {.width = 200}), HasSubstr("reference"));
+  EXPECT_THAT(to_text(comparison, {.width = 200, .has_details = true}), HasSubstr("reference"));
 }
 
 TEST(ComparisonJson, IsTheResultObjectWithItsStanding) {
@@ -91,8 +92,9 @@ TEST(ComparisonCsv, HasOneLineARow) {
 }
 
 TEST(ComparisonMarkdown, IsATableWhoseTextIsEscaped) {
-  EXPECT_THAT(to_markdown(three()), AllOf(StartsWith("| bad wifi | gossip.fanout | message loss | rate |"),
-                                          HasSubstr("\n| ---: | ---: |"), HasSubstr("| a\\|b | 3 |")));
+  EXPECT_THAT(to_markdown(three()),
+              AllOf(StartsWith("| bad wifi | gossip.fanout | message loss | commit rate |"),
+                    HasSubstr("\n| ---: | ---: |"), HasSubstr("| a\\|b | 3 |")));
 }
 
 TEST(ComparisonJunit, ARowIsASuiteThatFailsWhereItIsWorse) {

@@ -17,7 +17,7 @@ TEST(Markdown, ShowsVerdictsExpectationsEvidenceAndHowToRepeat) {
   Result result = lossy();
   result.command = "hearsay run scenarios/loss-30.toml --world live --seed 7";
   EXPECT_EQ(to_markdown(Results{.results = {result}}),
-            R"(| verdict | scenario | world | runs | committed | rate | p50 | p99 | sent |
+            R"(| verdict | scenario | world | runs | committed | rate | p50 | p99 | messages |
 | :--- | :--- | :--- | ---: | ---: | ---: | ---: | ---: | ---: |
 | fail | thirty percent loss | live | 1 | 19/20 | 95% | 3.11s | lost | 15030 |
 

@@ -141,7 +141,7 @@ TEST(Screen, ManyKeysFit) {
   const std::string text = to_text(comparison, {});
   EXPECT_LE(widest_line(text), 80U) << text;
   EXPECT_THAT(text, HasSubstr("gossip."));
-  EXPECT_THAT(text, HasSubstr("interval"));
+  EXPECT_THAT(text, HasSubstr("rounds"));
 }
 
 TEST(LineOfCommand, BreaksBetweenWordsOnlyOnATerminal) {

@@ -51,7 +51,7 @@ TEST(Spelling, FreeTextStaysAsItIs) {
 TEST(Spelling, WhatHasTwoMeaningsIsRefused) {
   EXPECT_THAT(bad("publish.versions = 1.000"), HasSubstr("must be a whole number"));
   EXPECT_THAT(bad("publish.interval = '1,500 s'"), HasSubstr("a number has no comma"));
-  EXPECT_THAT(fault_refusal("kind = 'drop'\nprobability = '30'"), HasSubstr("must be a share"));
+  EXPECT_THAT(fault_refusal("kind = 'drop'\nprobability = '30'"), HasSubstr("must be a fraction"));
 }
 
 TEST(Spelling, AnErrorShowsWhatWasWritten) {

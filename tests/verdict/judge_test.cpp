@@ -265,11 +265,10 @@ TEST(Judge, CountsAreThoseOfTheWorstRun) {
   const Judgement judgement = judge(scenario, runs_that_lost({0, 2, 0, 1}, scenario));
   EXPECT_EQ(judgement.expectations[0].verdict, Verdict::pass)
       << "three are lost in all, but no more than two in a run";
-  EXPECT_EQ(
-      judgement.expectations[0].why,
-      "it is 2 with seed 8, the worst of 4 runs; 3 versions were lost in all, but the bound is for each "
-      "run alone");
-  EXPECT_EQ(judgement.expectations[1].why, "it is 1800 with seed 8, the worst of 4 runs");
+  EXPECT_EQ(judgement.expectations[0].why,
+            "it is 2 (seed 8, the worst of 4 runs); 3 versions were lost in all, but the bound is for each "
+            "run alone");
+  EXPECT_EQ(judgement.expectations[1].why, "it is 1800 (seed 8, the worst of 4 runs)");
   EXPECT_EQ(judgement.expectations[2].verdict, Verdict::fail);
   EXPECT_EQ(judgement.expectations[3].verdict, Verdict::fail);
 }
@@ -282,7 +281,7 @@ TEST(Judge, RunsThatWereNotAskedForDecideNoFact) {
   EXPECT_EQ(judged.verdict, Verdict::pass);
   EXPECT_EQ(
       judged.why,
-      "it is 0 with seed 7; of the 2 runs that were added to decide rates, 1 fail this; 3 versions were lost "
+      "it is 0 (seed 7); of the 2 runs that were added to decide rates, 1 fail this; 3 versions were lost "
       "in all, but only the first run must meet this bound. To apply it to each run, give --repeat 3");
 }
 
@@ -296,7 +295,7 @@ TEST(Judge, WhatOftenFailsInAddedRunsDoesNotHold) {
   outcome.added = 100;
   const Judged judged = judge(scenario, outcome).expectations.at(0);
   EXPECT_EQ(judged.verdict, Verdict::fail);
-  EXPECT_EQ(judged.why, "it is 0 with seed 7; of the 100 runs that were added to decide rates, 25 fail this");
+  EXPECT_EQ(judged.why, "it is 0 (seed 7); of the 100 runs that were added to decide rates, 25 fail this");
 }
 
 TEST(Judge, NothingPassesOnNothing) {

@@ -335,9 +335,8 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
   options->overrides.add_simulated_to(command);
   options->overrides.add_loss_to(command);
   add_repeat(command, options->repeat,
-             fmt::format("Run each scenario N times, with seed, seed + 1, …; default: as often as in the "
-                         "baseline. A new baseline "
-                         "gets {} runs, or {} for programs and live nodes",
+             fmt::format("Run each scenario N times, with seed, seed + 1, …; default: {}, or {} for programs "
+                         "and live nodes; never more often than in the baseline",
                          kRunsOfACheck, kRunsInRealTime));
   add_jobs(command, options->jobs);
   command.add_flag("--dry-run", options->dry_run, "Validate everything and start nothing");

@@ -214,8 +214,7 @@ void list_formats() {
     add("try", format, summary);
     if (format != "html") add("test", format, summary);
   }
-  for (const auto& format : report::comparison_formats())
-    add("merge", format.name, "what `sweep` or `try` writes for this option, for all parts together");
+  add_all("merge", report::comparison_formats());
   const Outputs out;
   out.say(table.text("", out.style().width));
 }

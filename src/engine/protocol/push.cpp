@@ -37,7 +37,7 @@ Kind push() {
                                          Parameter::choice("first", {"after-interval", "at-once"},
                                                            "when the first round comes")},
                           .worlds = "sim, live"},
-          .source = "the Go program that Hearsay began as",
+          .source = "plain push gossip, which `hearsay up` runs by default",
           .make = make<Push>};
 }
 

@@ -156,7 +156,7 @@ Kind membership() {
                  .plain = "convergence time",
                  .title = "The slowest convergence",
                  .in_row = "membership converged",
-                 .each = "recovered fault",
+                 .each = "fault",
                  .none = "no partition healed, and no node came back",
                  .censored = "the next fault came before membership converged"}),
            {.name = kFalseDeaths,

@@ -148,7 +148,8 @@ class Conclusions {
       const bool is_covered =
           !test.stands_for.empty() &&
           std::ranges::all_of(test.stands_for, [this](auto& each) { return count_of(each) > 0; });
-      const bool lacks_all_runs = name == kGenerated && total_.runs == 0 && is_finished();
+      const bool lacks_all_runs =
+          name == kGenerated && total_.runs == 0 && is_finished() && summary_.undecided.empty();
       if ((test.end == Test::End::undecided && !is_covered) || lacks_all_runs ||
           (has_judged_nothing && (name == kGenerated ? generated_ : test.facts).fallen > 0))
         summary_.undecided.push_back(name);

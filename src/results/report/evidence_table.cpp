@@ -57,17 +57,18 @@ std::string remark(const Evidence& fault, std::uint32_t runs) {
   return fault.opened ? times(fault, runs) + units_hit(fault.units) : "never started";
 }
 
-/// "It hit 4591 of 15168 messages (30.27%).", or "It hit 1 time, at 1s."
+/// "It hit 4591 of 15168 messages (30.27%).", or "It hit once, at 1s."
 std::string hits_in_words(const Evidence& fault, std::uint32_t runs) {
   if (fault.off) return "It is switched off.";
   if (!fault.opened) return "It never started.";
   if (fault.instants > 0)
-    return fmt::format("It hit {}{}.", shown_count(fault.hit, "time"),
+    return fmt::format("It hit {}{}.", fault.hit == 1 ? "once" : shown_count(fault.hit, "time"),
                        runs > 1 ? "" : ", " + times(fault, runs));
   if (fault.eligible == 0) return "It hit nothing.";
-  const std::string units = units_hit(fault.units);
-  return fmt::format("It hit {} of {} ({}){}.", fault.hit, shown_count(fault.eligible, "message"),
-                     percent_or_dash(hit_rate(fault)), units.empty() ? "" : ": " + units);
+  const std::string share = percent_or_dash(hit_rate(fault));
+  if (const std::string units = units_hit(fault.units); !units.empty())
+    return fmt::format("It hit {} ({} of the traffic that it matched).", units, share);
+  return fmt::format("It hit {} of {} ({}).", fault.hit, shown_count(fault.eligible, "message"), share);
 }
 
 }  // namespace

@@ -48,9 +48,9 @@ std::string heading_of(const scenario::Scenario& scenario) {
                                  : !scenario.programs.command.empty() ? "Maelstrom programs"
                                  : scenario.world == "sim"            ? "built-in, simulated"
                                                                       : "built-in, live";
-  return fmt::format("{}: {} ({}), {}, seed {}", scenario.file, shown_count(scenario.cluster.nodes, "node"),
-                     nodes, shown_count(scenario.publish.versions, noun_for_versions(scenario)),
-                     scenario.seed);
+  return fmt::format("{}: seed {}, {} ({}), {}", scenario.file, scenario.seed,
+                     shown_count(scenario.cluster.nodes, "node"), nodes,
+                     shown_count(scenario.publish.versions, noun_for_versions(scenario)));
 }
 
 std::string_view noun_for_versions(const scenario::Scenario& scenario) {

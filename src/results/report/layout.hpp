@@ -31,7 +31,7 @@ std::string line_of_counts(std::string_view counts, std::optional<Duration> spen
 /// Returns "verdict: pass". Scripts look for these words.
 std::string line_of_verdict(verdict::Verdict verdict, const TextStyle& style);
 
-/// Returns "my.toml: 12 nodes (built-in, simulated), 50 versions, seed 1".
+/// Returns "my.toml: seed 1, 12 nodes (built-in, simulated), 50 versions".
 std::string heading_of(const scenario::Scenario& scenario);
 
 /// Returns "version" for built-in nodes, and "write" for programs.

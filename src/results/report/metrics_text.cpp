@@ -235,6 +235,8 @@ Table metrics_of(const Result& result, bool has_details) {
   const measure::Losses losses = losses_of(result);
   if (const std::string loss = loss_in_words(losses, loss_legend({}, {}, losses).units); !loss.empty())
     table.add({"Total loss", loss + (outcome.programs ? ", outside of recovery periods" : "")});
+  if (outcome.programs || has_details)
+    table.add({"Duration", fmt::format("{} ({})", rounded_duration(outcome.duration), outcome.world)});
   if (outcome.served) table.add({"Staleness", staleness(*outcome.served)});
   if (outcome.programs && outcome.programs->maelstrom.operations > 0)
     table.add({"Maelstrom", as_maelstrom(*outcome.programs, outcome.runs)});

@@ -101,10 +101,12 @@ std::string_view plain_name_of(const Result& result, std::size_t expectation) {
 }
 
 Table expectations_of(const Result& result) {
-  Table table({{"", Align::left}, {"check", Align::left}, {"expectation", Align::left}, {"", Align::left}});
+  Table table({{"", Align::left}, {"", Align::left}, {"", Align::left}});
   for (std::size_t i = 0; i < result.judgement.expectations.size(); ++i) {
     const verdict::Judged& judged = result.judgement.expectations[i];
-    table.add({mark_of(judged, {}), std::string(plain_name_of(result, i)), in_full(judged), judged.why});
+    const std::string_view name = plain_name_of(result, i);
+    table.add({mark_of(judged, {}),
+               name.empty() ? in_full(judged) : fmt::format("{}: {}", name, in_full(judged)), judged.why});
   }
   return table;
 }

@@ -285,7 +285,9 @@ Slide slide_of(const Comparison& comparison) {
   const std::vector<const checks::Figure*> figures = figures_to_plot(comparison);
   for (const checks::Figure* figure : figures) {
     const bool is_time = figure->unit == checks::Figure::Unit::time;
-    slide.panels.push_back({fmt::format("{}{}", figure->label, is_time ? ", at most" : " a run"), is_time});
+    slide.panels.push_back({fmt::format("{}{}", figure->in_row.empty() ? figure->label : figure->plain,
+                                        is_time ? ", at most" : " per run"),
+                            is_time});
   }
   slide.has_rate = has_versions(comparison);
 

@@ -62,7 +62,8 @@ std::string lost(const Outcome& outcome, const TextStyle& style) {
 
 std::string repeats(const Outcome& outcome, const TextStyle& style) {
   if (!outcome.programs || outcome.programs->repeats.empty()) return "";
-  return fmt::format("\n{}\n", wrapped(printable(outcome.programs->repeats), 0, style.width));
+  return fmt::format("\n{}\n",
+                     wrapped(printable("The run " + outcome.programs->repeats + '.'), 0, style.width));
 }
 
 std::string first_crash(const Outcome& outcome) {
@@ -184,10 +185,11 @@ std::string counts_in_words(const Result& result) {
   std::uint64_t warned = 0;
   std::uint64_t undecided = 0;
   for (const verdict::Judged& judged : result.judgement.expectations) {
-    if (judged.is_waived) continue;
+    const bool only_warns = judged.severity == scenario::Severity::warn;
+    if (judged.is_waived || (only_warns && judged.verdict == Verdict::inconclusive)) continue;
     ++all;
     if (judged.verdict == Verdict::inconclusive) ++undecided;
-    if (judged.verdict == Verdict::fail) ++(judged.severity == scenario::Severity::warn ? warned : failed);
+    if (judged.verdict == Verdict::fail) ++(only_warns ? warned : failed);
   }
   const std::string runs = shown_count(result.outcome.runs, "run");
   if (all == 0) return "No expectations were checked in " + runs;

@@ -97,7 +97,7 @@ Verdict judge(const Demand& demand, double wrong_fail) {
 std::string explain(const Demand& demand, double wrong_fail, const scenario::Scenario& scenario,
                     const measure::Outcome& outcome, Verdict verdict) {
   const CommitRate& rate = demand.rate;
-  if (rate.versions() == 0) return "no version has settled";
+  if (rate.versions() == 0) return "no version was committed or lost yet";
   std::string seen = fmt::format("{} of {} versions committed{}: {}", rate.committed(), rate.versions(),
                                  in_time(demand.goal), rounded_share(*rate.value()));
   const auto lost = std::ranges::count_if(outcome.versions, [](const measure::VersionRecord& version) {

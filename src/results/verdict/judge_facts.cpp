@@ -312,9 +312,11 @@ void judge_fact(const Scenario& scenario, std::size_t expectation, const Outcome
   judged.why =
       condition.metric == Metric::converged ? apart(outcome, worst.run, value) : seen(condition, worst);
   if (worst.verdict == Verdict::fail) judged.why += first_finding(condition, outcome, worst.run);
+  std::vector<std::string> which;
   if (outcome.runs > 1 && knows_each_run(outcome))
-    judged.why += fmt::format(" with seed {}", outcome.seed + worst.run);
-  if (asked > 1) judged.why += fmt::format(", the worst of {} runs", asked);
+    which.push_back(fmt::format("seed {}", outcome.seed + worst.run));
+  if (asked > 1) which.push_back(fmt::format("the worst of {} runs", asked));
+  if (!which.empty()) judged.why += fmt::format(" ({})", fmt::join(which, ", "));
   if (worst.verdict == Verdict::inconclusive) judged.why += "; " + why_unsure(scenario, outcome);
   look_at_added_runs(condition, std::span(runs).subspan(asked), judged);
   if (condition.metric == Metric::lost && judged.verdict == Verdict::pass)
