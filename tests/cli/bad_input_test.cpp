@@ -102,7 +102,8 @@ TEST(BadUsage, IsRefused) {
            {{"try", "--workload", "kafka", "./my-node"}, "g-counter"},
            {{"list"}, "list needs more arguments, for example: " HEARSAY_PROGRAM " list faults"},
            {{"list", "birds"},
-            "known names: \"faults\", \"checks\", \"protocols\", \"keys\", \"schema\" and \"formats\""},
+            "known names: \"faults\", \"checks\", \"tests\", \"protocols\", \"keys\", \"schema\" and "
+            "\"formats\""},
        })
     expect_refused(hearsay(refused.arguments), refused.why,
                    fmt::format("{}", fmt::join(refused.arguments, " ")));

@@ -239,7 +239,7 @@ TEST_F(TryServers, ALostVersionFailsOnlyAServerThatPromisesDelivery) {
   const Searched trial = tried(loses);
   EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(lines_,
-              Contains(StartsWith("! partition: 3 of 20 acknowledged writes had not reached all nodes")));
+              Contains(StartsWith("! partition: 3 of 20 acknowledged writes were missing on a node")));
   ASSERT_TRUE(trial.loss);
   EXPECT_THAT(trial.loss->thresholds, Contains(StartsWith("survives a partition of 1")));
 }

@@ -37,7 +37,7 @@ TEST(Markdown, ShowsVerdictsExpectationsEvidenceAndHowToRepeat) {
 
 - fault "late" never hit: its window never opened
 
-- lost version 7: reached 48 of 50 nodes; "bad wifi" dropped 31 messages to the others; 1 message to the others failed
+- lost version 7: reached 48 of 50 nodes; "bad wifi" dropped 31 messages to the other nodes; 1 message to the other nodes failed
 
 To reproduce:
 

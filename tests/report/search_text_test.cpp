@@ -58,6 +58,18 @@ TEST_F(TextOfASearch, TellsTheEvidenceOfAFailureOnlyIfNoTimelineDoes) {
   EXPECT_THAT(terminal(), ::testing::HasSubstr("The evidence."));
 }
 
+TEST_F(TextOfASearch, CountsWhatWasTestedAndListsItWithDetails) {
+  record::Summary summary = record::summarize(record_);
+  summary.has_stopped = false;
+  summary.pairs = 90;
+  summary.tested_pairs = 7;
+  EXPECT_THAT(summary_of(summary, {}),
+              ::testing::HasSubstr("Tested: 2 checks, 0 kinds of fault, 7 of 90 pairs of faults."));
+  EXPECT_THAT(summary_of(summary, {.has_details = true}),
+              ::testing::AllOf(::testing::HasSubstr("no node crashed or hung; membership converges"),
+                               ::testing::HasSubstr("Pairs of faults: 7 of 90 tested.")));
+}
+
 TEST_F(TextOfASearch, ShowsTheWallTimeOnlyOnATerminal) {
   const record::Summary summary = record::summarize(record_);
   EXPECT_THAT(summary_of(summary, {.is_terminal = true}, {.spent = 3 * kSecond}),

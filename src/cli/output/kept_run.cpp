@@ -211,7 +211,9 @@ void TrialOutputs::add_all_to(CLI::App& command, bool has_page) {
   for (const auto& [format, summary] : kTrialFormats)
     if (has_page || format != "html") add_to(command, format, summary);
   if (has_page)
-    add_details_to(command, "Also print all that each test has seen, and name the tests that did not run");
+    add_details_to(
+        command,
+        "Also print all that each test has seen, the faults and checks, and the tests that did not run");
   add_keep(
       command, folder_,
       "Where a failure leaves its scenario, logs, messages and page, in place of the last one; default: " +

@@ -33,12 +33,10 @@ namespace {
 
 void print_loss(const questions::Loss& loss, const std::string& to_repeat, const TrialOutputs& outputs) {
   outputs.say("\n" +
-              report::wrapped(
-                  fmt::format("The program does not promise that writes arrive, so a loss is no "
-                              "failure. {} in \"{}\":",
-                              loss.thresholds.empty() ? "It lost some" : "How much it takes to lose some, as",
-                              loss.row.name),
-                  0, columns_of(1)) +
+              report::wrapped(fmt::format("The program does not promise that writes arrive, so a loss is no "
+                                          "failure. How much it takes to lose some, as in \"{}\":",
+                                          loss.row.name),
+                              0, columns_of(1)) +
               '\n');
   for (const std::string& line : loss.thresholds)
     outputs.say("  " + report::wrapped(line, 4, columns_of(1)) + '\n');
@@ -230,7 +228,7 @@ int TryPrinter::conclude(const questions::Trial& trial) {
   progress("");
   tried.spent = trial.spent;
   print_new(tried.summary.lines);
-  if (trial.loss && !runner::interrupted())
+  if (trial.loss && !trial.loss->thresholds.empty() && !runner::interrupted())
     print_loss(*trial.loss, command_to_repeat(trial.loss->row), outputs_);
   const bool is_by_clock = options_.time && trial.has_virtual_time && !part_.has_stopped &&
                            (part_.rounds > 0 || options_.only.empty());

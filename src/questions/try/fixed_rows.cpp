@@ -380,7 +380,7 @@ record::Test FixedRows::judge_held(const Confirmed& run) {
   if (has_wrong_keys && !result.loses_versions()) return {TestEnd::flawed};
   const std::string text = (is_late ? how_it_held_late(run) : what_held(row, result)) + row.remark;
   if (result.loses_versions()) {
-    tester_.warn(signature_of_loss(result), run, text, true);
+    tester_.warn(signature_of_loss(result), run, text, true, of_versions(row, result.outcome));
     return {TestEnd::flawed};
   }
   const bool is_idle = result.outcome.versions.empty() && goes_unnoticed(row, result);

@@ -23,11 +23,28 @@ namespace {
 
 std::string shown_rounded(Duration time) { return format_duration(rounded_up(time)); }
 
+/// "failure detected in 6s", or "2 false positives". Empty if the run does not show the figure.
+std::string of_figure(const checks::Figure& figure, const Row& row, const measure::Programs& found) {
+  const std::optional<measure::Tally> tally = found.tally_of(figure.name);
+  if (figure.in_row.empty() || !tally || tally->count == 0) return "";
+  const std::int64_t value = checks::value_of(figure, *tally);
+  if (figure.unit == checks::Figure::Unit::count)
+    return value == 0 ? fmt::format("no {}", figure.in_row)
+                      : shown_count(static_cast<std::uint64_t>(value), figure.in_row);
+  const bool has_left = figure.name == checks::kDetection &&
+                        std::ranges::count(row.test.steps, "stop", &search::Step::kind) > 0;
+  return value == 0 || value == kNever
+             ? ""
+             : fmt::format("{} in {}", has_left ? "leave detected" : figure.in_row, shown_rounded(value));
+}
+
+}  // namespace
+
 std::string of_versions(const Row& row, const measure::Outcome& outcome) {
   const measure::Programs& programs = outcome.programs.value();
   const measure::Summary summary = measure::summarize(outcome);
   if (checks::losses_in(programs) > 0)
-    return fmt::format("{} of {} acknowledged writes had not reached all nodes {} after the {}",
+    return fmt::format("{} of {} acknowledged writes were missing on a node {} after the {}",
                        checks::losses_in(programs), summary.published,
                        shown_rounded(kUsualDeadline + row.quiet()),
                        row.test.steps.empty() ? "last write" : "faults");
@@ -47,23 +64,6 @@ std::string of_versions(const Row& row, const measure::Outcome& outcome) {
   const Duration rounded = std::max((*median + kMillisecond - 1) / kMillisecond, Duration{1}) * kMillisecond;
   return text + ", p50 " + (row.test.length ? shown_rounded(*median) : format_duration(rounded));
 }
-
-/// "failure detected in 6s", or "2 false positives". Empty if the run does not show the figure.
-std::string of_figure(const checks::Figure& figure, const Row& row, const measure::Programs& found) {
-  const std::optional<measure::Tally> tally = found.tally_of(figure.name);
-  if (figure.in_row.empty() || !tally || tally->count == 0) return "";
-  const std::int64_t value = checks::value_of(figure, *tally);
-  if (figure.unit == checks::Figure::Unit::count)
-    return value == 0 ? fmt::format("no {}", figure.in_row)
-                      : shown_count(static_cast<std::uint64_t>(value), figure.in_row);
-  const bool has_left = figure.name == checks::kDetection &&
-                        std::ranges::count(row.test.steps, "stop", &search::Step::kind) > 0;
-  return value == 0 || value == kNever
-             ? ""
-             : fmt::format("{} in {}", has_left ? "leave detected" : figure.in_row, shown_rounded(value));
-}
-
-}  // namespace
 
 bool goes_unnoticed(const Row& row, const TestResult& result) {
   const auto silences = [](const search::Step& step) {
@@ -117,7 +117,7 @@ std::string in_brief(const Row& row, const TestResult& result,
   for (const checks::Figure* figure : checks::figures())
     if (const std::optional<measure::Tally> tally = found.tally_of(figure->name); tally && tally->sum > 0)
       parts.push_back(of_figure(*figure, row, found));
-  if (goes_unnoticed(row, result)) parts.emplace_back("no node marked another as dead");
+  if (goes_unnoticed(row, result)) parts.emplace_back("no failure detected");
   if (!result.outcome.versions.empty() && (row.test.is_durable || result.has_judged_versions()))
     parts.push_back(of_versions(row, result.outcome));
   std::string text;

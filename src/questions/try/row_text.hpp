@@ -16,6 +16,9 @@ bool goes_unnoticed(const Row& row, const TestResult& result);
 /// How many writes nodes acknowledged, and why not all, as further sentences. Empty if they acknowledged all.
 std::string refusals_in(const TestResult& result);
 
+/// Whether the writes reached all nodes, and how fast.
+std::string of_versions(const Row& row, const measure::Outcome& outcome);
+
 /// Of a run that passed.
 std::string what_held(const Row& row, const TestResult& result);
 

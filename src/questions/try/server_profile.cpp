@@ -256,12 +256,11 @@ std::string title_of_server(const Subject& subject) {
   if (subject.has_members()) parts.emplace_back("members");
   if (subject.has_agree()) parts.emplace_back("a text to agree on");
   if (subject.has_invariants()) parts.emplace_back("invariants");
-  if (parts.empty()) return "containers without any request, on a virtual network";
+  if (parts.empty()) return "containers without any request";
   if (parts.size() > 2)
-    return fmt::format("a server with {}, and {}, on a virtual network",
-                       fmt::join(parts.begin(), parts.end() - 1, ", "), parts.back());
-  return fmt::format("a server with {}, on a virtual network",
-                     fmt::join(parts, has_deletes ? ", and " : " and "));
+    return fmt::format("a server with {}, and {}", fmt::join(parts.begin(), parts.end() - 1, ", "),
+                       parts.back());
+  return fmt::format("a server with {}", fmt::join(parts, has_deletes ? ", and " : " and "));
 }
 
 }  // namespace

@@ -51,7 +51,7 @@ std::uint64_t Tester::budget_by_time(const Row& row) const {
 }
 
 void Tester::warn(const std::string& signature, const Confirmed& run, const std::string& text,
-                  bool is_headline) {
+                  bool is_headline, const std::string& brief) {
   const record::Item warning = {record::Item::Of::warning, signature};
   if (recorder.example_of(warning) == nullptr) {
     const measure::Finding* const finding = checks::finding_with(signature, run.result.found().findings);
@@ -61,7 +61,7 @@ void Tester::warn(const std::string& signature, const Confirmed& run, const std:
                       .check = finding == nullptr ? "" : check_of(*finding),
                       .urgency = urgency_of(finding, subject)});
   }
-  recorder.see(warning, text, is_headline);
+  recorder.see(warning, text, is_headline, brief);
 }
 
 /// A fixed row itself tells of lost versions.

@@ -50,7 +50,7 @@ struct Tester {
 
   /// Notes a warning of the present run. Its row shows it only the first time, unless it `is_headline`.
   void warn(const std::string& signature, const Confirmed& run, const std::string& text,
-            bool is_headline = false);
+            bool is_headline = false, const std::string& brief = "");
 
   /// Notes the warnings of a run.
   void warn(const Confirmed& run);

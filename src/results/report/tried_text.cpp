@@ -27,21 +27,29 @@ std::string text_of_pairs(const record::Summary& summary) {
              : fmt::format("Pairs of faults: {} of {} tested.\n", summary.tested_pairs, summary.pairs);
 }
 
-std::string text_of_coverage(const record::Summary& summary, std::size_t width) {
-  const auto line_of = [&](std::string_view label, const std::vector<std::string>& names,
-                           std::string_view between) {
-    const std::string all = names.empty() ? "none" : fmt::format("{}", fmt::join(names, between));
-    return wrapped(fmt::format("{}: {}.", label, all), 2, width) + '\n';
-  };
+std::string text_of_tested(const record::Summary& summary, const TextStyle& style) {
   std::vector<std::string> faults;
   for (const auto& [kind, runs] : record::counts_of(summary.counts, record::Item::Of::fault))
     faults.push_back(kind);
   std::vector<std::string> properties;
   for (const auto& [subject, runs] : record::counts_of(summary.counts, record::Item::Of::check))
     properties.push_back(property_of(subject));
-  std::string text =
-      line_of("Faults", faults, ", ") + line_of("Checks", properties, "; ") + text_of_pairs(summary);
-  if (!summary.gaps.empty()) text += "Not tested:\n";
+  if (!style.has_details)
+    return fmt::format("Tested: {}, {} of fault{}. --details lists them.\n",
+                       shown_count(properties.size(), "check"), shown_count(faults.size(), "kind"),
+                       summary.pairs == 0
+                           ? ""
+                           : fmt::format(", {} of {} pairs of faults", summary.tested_pairs, summary.pairs));
+  const auto line_of = [&](std::string_view label, const std::vector<std::string>& names,
+                           std::string_view between) {
+    const std::string all = names.empty() ? "none" : fmt::format("{}", fmt::join(names, between));
+    return wrapped(fmt::format("{}: {}.", label, all), 2, style.width) + '\n';
+  };
+  return line_of("Faults", faults, ", ") + line_of("Checks", properties, "; ") + text_of_pairs(summary);
+}
+
+std::string text_of_gaps(const record::Summary& summary, std::size_t width) {
+  std::string text = summary.gaps.empty() ? "" : "Not tested:\n";
   std::vector<std::pair<std::string, std::vector<std::string>>> by_need;
   for (const record::Gap& gap : summary.gaps) {
     const auto same = std::ranges::find(by_need, gap.needs, &decltype(by_need)::value_type::first);
@@ -94,7 +102,9 @@ std::string list_of_signatures(std::string_view heading, std::vector<record::Bug
   std::ranges::stable_sort(bugs, {}, [](const record::Bug& bug) { return bug.example.urgency; });
   std::string text = bugs.empty() ? "" : fmt::format("\n{}:\n", heading);
   for (const record::Bug& bug : bugs) {
-    text += fmt::format("  {}  ({})\n", printable(bug.example.signature), shown_count(bug.runs, "run"));
+    const bool is_expected = bug.warns() && bug.example.urgency == record::Example::Urgency::expected;
+    text += fmt::format("  {}  ({}{})\n", printable(bug.example.signature), shown_count(bug.runs, "run"),
+                        is_expected ? "; expected under its fault, or allowed" : "");
     if (!bug.example.repeat.empty()) text += line_of_command("    ", printable(bug.example.repeat), style);
   }
   return text;
@@ -102,16 +112,9 @@ std::string list_of_signatures(std::string_view heading, std::vector<record::Bug
 
 std::string steps_for_bugs(const record::Summary& summary, const TextStyle& style,
                            const SearchEnding& ending) {
-  const auto is_expected = [](const record::Bug& bug) {
-    return bug.warns() && bug.example.urgency == record::Example::Urgency::expected;
-  };
-  std::string text =
-      list_of_signatures("Warnings", summary.bugs, style,
-                         [&](const record::Bug& bug) { return bug.warns() && !is_expected(bug); }) +
-      list_of_signatures("Warnings that are expected under their faults, or that the description allows",
-                         summary.bugs, style, is_expected) +
-      list_of_signatures("Known failures", summary.bugs, style,
-                         [](const record::Bug& bug) { return !bug.warns() && !bug.is_new(); });
+  std::string text = list_of_signatures("Warnings", summary.bugs, style, &record::Bug::warns) +
+                     list_of_signatures("Known failures", summary.bugs, style,
+                                        [](const record::Bug& bug) { return !bug.warns() && !bug.is_new(); });
   for (const record::Bug& bug : summary.bugs)
     if (bug.is_distinct()) text += steps_for_failure(bug, summary, style, ending);
   if (const record::Bug* const first = summary.first_new())
@@ -198,7 +201,8 @@ std::string text_of_failure(const record::Example& failure, const TextStyle& sty
 }
 
 std::string summary_of(const record::Summary& summary, const TextStyle& style, const SearchEnding& ending) {
-  std::string text = summary.has_stopped ? "" : '\n' + text_of_coverage(summary, style.width);
+  std::string text =
+      summary.has_stopped ? "" : '\n' + text_of_tested(summary, style) + text_of_gaps(summary, style.width);
   text += steps_for_bugs(summary, style, ending);
   if (!ending.repeat.empty()) text += '\n' + next_step("Same search", ending.repeat, style);
   text += '\n' + (summary.has_stopped && summary.tested_pairs > 0 ? text_of_pairs(summary) : "") +
