@@ -157,7 +157,7 @@ Kind churn() {
                 .effect = Effect::stops},
       .takes_down = [](const scenario::Fault&) { return Takedown::How::kill; },
       .blocks = true,
-      .instruction = "Kill and restart {nodes} at random times",
+      .instruction = "Kill and restart random nodes out of {nodes}",
       .on_nodes = new_fault<Churn>};
 }
 

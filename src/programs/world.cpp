@@ -285,8 +285,8 @@ measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_sinc
   cluster_.flush_logs(*this);
   history_.add(PhaseChange{.at = end, .phase = Phase::end, .calm_since = std::max(calm_since, last_acted_)});
   if (is_whole && scenario_.programs.checks.has("check")) ask_checker(interrupted);
-  if (is_whole) checks_.conclude();
   found_.has_fallen = has_fallen();
+  if (is_whole) checks_.conclude();
   found_.unjudged_steps =
       static_cast<std::size_t>(std::ranges::count_if(ahead_, [&](const scenario::Fault& each) {
         return each.effect != scenario::Effect::settles &&

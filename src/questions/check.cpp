@@ -287,7 +287,7 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
   constexpr std::uint32_t kFew = 200;
   if (check.verdict == Verdict::pass && work.runs < kFew && work.scenario.world == "sim")
     check.told.push_back(shown_count(work.runs, "run") +
-                         " can only find large changes; leave out --repeat, here and with --update");
+                         " can only find large changes; measure the baseline and check it without --repeat");
   return check;
 }
 

@@ -151,7 +151,7 @@ TEST(List, HasEveryFormatOfEveryCommand) {
 TEST(Options, TakeOneValueAtATimeAndLeaveWhatFollows) {
   AllCommands().for_each_option([](const std::string& command, const CLI::Option& option) {
     EXPECT_FALSE(option.get_allow_extra_args()) << command << " " << option.get_name();
-    EXPECT_LE(option.get_expected_max(), 1) << command << " " << option.get_name();
+    EXPECT_LE(option.get_type_size_max(), 1) << command << " " << option.get_name();
   });
 }
 

@@ -77,6 +77,12 @@ TEST_F(Membership, AFigureThatNoRunShowsIsInconclusive) {
   EXPECT_THAT(ended.out, HasSubstr("each killed node restarted before all had marked it as dead"));
 }
 
+TEST_F(Membership, IsNotCheckedIfNoNodeIsLeft) {
+  const Ended ended = command("run", members("", fault("all", "kill", "nodes = '*'\nat = '1s'")));
+  EXPECT_EQ(ended.exit_code, 2) << ended.out;
+  EXPECT_THAT(ended.out, HasSubstr("no node is up at the end"));
+}
+
 TEST_F(Membership, FindingsNameWhatIsWrong) {
   const auto finding = [this](const std::string& quirk, const std::string& faults) {
     const nlohmann::json result = result_of(members(quirk, faults));

@@ -12,6 +12,7 @@
 #include "programs/host/guard.hpp"
 #include "tests/host/machines.hpp"
 #include "tests/host/written.hpp"
+#include "tests/support/needs.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -83,11 +84,13 @@ void expect_to_pass_in(const std::string& place, const std::string& tests, int c
 }
 
 TEST(Confined, VirtualTimeWorksInDockerWithoutRoot) {
+  HEARSAY_NEEDS("go");
+  HEARSAY_NEEDS("node");
+  HEARSAY_NEEDS("ruby");
   expect_to_pass_in("docker",
-                    "All/"
-                    "Cases.*:VirtualTime.GivesTheSameRun*:VirtualTime.RunsOtherLanguages:Turns.OfGo*:Sockets."
-                    "*:OnANetwork.*",
-                    25);
+                    "All/Cases.*:VirtualTime.GivesTheSameRun*:VirtualTime.RunsNodeJs:VirtualTime.RunsRuby:"
+                    "Turns.OfGo*:Sockets.*:OnANetwork.*",
+                    26);
 }
 
 TEST(Confined, VirtualTimeWorksOnAnOlderKernel) {

@@ -131,9 +131,18 @@ TEST(Text, ShowsWhenAFaultOnNodesActed) {
   kill.hit = 3;
   EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("It hit 3 times, at 3s, 4s, 5s.\n"));
   kill.add_time(6 * kSecond);
+  EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("It hit 3 times in 4 attempts.\n"));
+  kill.hit = 4;
   EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr(" at 3s, 4s, 5s, … 4 in all.\n"));
   result.outcome.runs = 2;
   EXPECT_THAT(to_text(result, {.width = 200, .has_details = true}), HasSubstr(" at 4 instants\n"));
+}
+
+TEST(Text, CountsAcknowledgedWritesThatWereNotChecked) {
+  Result result = lossy();
+  result.outcome.programs.emplace().measure("refused") = {.count = 25, .sum = 1};
+  EXPECT_THAT(to_text(result, {.width = 200}),
+              HasSubstr("24 acknowledged: 19 reached all nodes in time, 1 did not, 4 not checked"));
 }
 
 TEST(Text, ABugIsShownAsOne) {

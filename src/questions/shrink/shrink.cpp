@@ -300,7 +300,9 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   found.runs = runs.count() + 1;
   found.may_shrink = is_spent;
   if (found.may_shrink)
-    found.story.emplace_back("The budget ran out. `hearsay shrink` may find a smaller run.");
+    found.story.push_back(
+        fmt::format("{}. `hearsay shrink` may find a smaller run.",
+                    runner.interrupted() ? "Shrinking was interrupted" : "The budget ran out"));
   found.bugs = verdict::bugs_of(smallest, *played.outcome);
   runs.note_others(minimal.test, found.bugs, failure->signature(), false);
   found.test = std::move(minimal.test);

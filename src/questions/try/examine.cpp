@@ -12,6 +12,7 @@
 #include "questions/try/one_bug.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/row_text.hpp"
+#include "runner/progress.hpp"
 #include "scenario/fault_writer.hpp"
 
 namespace hearsay::questions {
@@ -238,6 +239,7 @@ bool examine_next_failure(Tester& tester) {
   if (failure == nullptr) return false;
   failure->can_shrink &= tester.trial.has_virtual_time;
   if (join_earlier_failure(tester, *failure)) return true;
+  const runner::Stopwatch stopwatch;
   examine(tester.runner, tester.subject, *failure,
           failure->further ? *failure->further : *tester.recorder.example_of(failure->bug), tester.listener,
           tester.plan.keeps_going ? kToExamine / 4 : kToExamine, tester.confirmer.lessons_for(failure->stem));
@@ -246,6 +248,7 @@ bool examine_next_failure(Tester& tester) {
     if (failure->further) tester.recorder.explain(failure->key_of_example(), failure->row, *failure->further);
     tester.listener.examined(*failure, *tester.recorder.example_of(failure->key_of_example()));
   }
+  tester.trial.spent[failure->row.name] += stopwatch.passed();
   const Counterexample shrunk = *failure;
   failure->notes.others.clear();
   if (failure->smallest) failure->smallest->outcome.reset();

@@ -61,9 +61,11 @@ std::string remark(const Evidence& fault, std::uint32_t runs) {
 std::string hits_in_words(const Evidence& fault, std::uint32_t runs) {
   if (fault.off) return "It is switched off.";
   if (!fault.opened) return "It never started.";
+  const std::string how_often = fault.hit == 1 ? "once" : shown_count(fault.hit, "time");
+  if (fault.hit < fault.instants)
+    return fmt::format("It hit {} in {}.", how_often, shown_count(fault.instants, "attempt"));
   if (fault.instants > 0)
-    return fmt::format("It hit {}{}.", fault.hit == 1 ? "once" : shown_count(fault.hit, "time"),
-                       runs > 1 ? "" : ", " + times(fault, runs));
+    return fmt::format("It hit {}{}.", how_often, runs > 1 ? "" : ", " + times(fault, runs));
   if (fault.eligible == 0) return "It hit nothing.";
   const std::string share = percent_or_dash(hit_rate(fault));
   if (const std::string units = units_hit(fault.units); !units.empty())

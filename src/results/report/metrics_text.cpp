@@ -10,6 +10,7 @@
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "results/report/figures.hpp"
 #include "results/report/layout.hpp"
@@ -29,10 +30,18 @@ bool is_late(const measure::VersionRecord& version) {
   return version.end == measure::End::lost && version.required > 0 && version.holding == version.required;
 }
 
+/// How many acknowledged writes no check has judged, for example since a fault excuses their loss.
+std::uint64_t unchecked_writes(const Outcome& outcome, const Summary& summary) {
+  const auto refused = outcome.programs ? outcome.programs->tally_of(checks::kRefused) : std::nullopt;
+  const std::uint64_t acknowledged = refused ? refused->count - static_cast<std::uint64_t>(refused->sum) : 0;
+  return acknowledged - std::min(acknowledged, summary.published);
+}
+
 std::string versions(const Outcome& outcome, const Summary& summary) {
+  const std::uint64_t unchecked = unchecked_writes(outcome, summary);
   std::string text = outcome.programs
                          ? fmt::format("{} acknowledged: {} reached all nodes in time, {} did not",
-                                       summary.published, summary.committed, summary.lost)
+                                       summary.published + unchecked, summary.committed, summary.lost)
                          : fmt::format("{} published: {} committed, {} lost", summary.published,
                                        summary.committed, summary.lost);
   std::vector<std::string> notes;
@@ -46,6 +55,7 @@ std::string versions(const Outcome& outcome, const Summary& summary) {
   if (summary.never_entered > 0) notes.push_back(fmt::format("{} reached no node", summary.never_entered));
   if (!notes.empty()) text += fmt::format(" ({})", fmt::join(notes, ", "));
   if (outcome.programs) {
+    if (unchecked > 0) text += fmt::format(", {} not checked", unchecked);
     if (outcome.programs->unanswered > 0)
       text += fmt::format("; not checked: {} that no node acknowledged", outcome.programs->unanswered);
     return text;

@@ -104,7 +104,7 @@ std::string list_of_signatures(std::string_view heading, std::vector<record::Bug
   for (const record::Bug& bug : bugs) {
     const bool is_expected = bug.warns() && bug.example.urgency == record::Example::Urgency::expected;
     text += fmt::format("  {}  ({}{})\n", printable(bug.example.signature), shown_count(bug.runs, "run"),
-                        is_expected ? "; expected under its fault, or allowed" : "");
+                        is_expected ? "; its fault or the description allows it" : "");
     if (!bug.example.repeat.empty()) text += line_of_command("    ", printable(bug.example.repeat), style);
   }
   return text;
@@ -137,7 +137,7 @@ std::string counts_of_tests(const record::Summary& summary) {
       summary.has_stopped && std::ranges::count(summary.lines, LineEnd::not_run, &record::Line::end) > 0;
   return parts.empty() ? ""
                        : fmt::format("Tests: {}.{}\n", fmt::join(parts, ", "),
-                                     has_rest ? " --keep-going runs the rest." : "");
+                                     has_rest ? " --keep-going goes on after a failure." : "");
 }
 
 std::string sentence_of_verdict(const record::Summary& summary) {
