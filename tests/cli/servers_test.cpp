@@ -82,8 +82,9 @@ TEST_F(Servers, OnlyAReadThatShowsAllSeesWhatARestartLost) {
                                     "served the version, and its data was wiped"));
   const Ended followed = command("run", server("once", kFromLog + crash() + expect("recovery <= 1s")));
   EXPECT_EQ(followed.exit_code, 0);
-  EXPECT_THAT(followed.out, AllOf(HasSubstr("8 acknowledged: 8 reached all nodes"),
-                                  HasSubstr("not checked: 2 writes that node 2 did not show")));
+  EXPECT_THAT(followed.out,
+              AllOf(HasSubstr("10 acknowledged: 8 reached all nodes in time, 0 did not, 2 not checked"),
+                    HasSubstr("not checked: 2 writes that node 2 did not show")));
 }
 
 TEST_F(Servers, AWriteThatIsNotAcknowledgedIsNotJudged) {
