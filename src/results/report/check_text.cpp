@@ -120,6 +120,7 @@ std::string legend_of(const Checks& checks, const TextStyle& style) {
 
 std::vector<std::string> notes_on(const Check& check) {
   std::vector<std::string> all;
+  all.reserve(check.told.size());
   for (const std::string& line : check.told) all.push_back(printable(line));
   const measure::Summary summary = measure::summarize(check.result.outcome);
   if (summary.never_entered > 0)
