@@ -21,7 +21,11 @@ auto lower_bound(Members& members, std::string_view key) {
 
 struct Describe {
   std::string operator()(std::int64_t value) const { return fmt::to_string(value); }
-  std::string operator()(double value) const { return fmt::format("{:#}", value); }
+  /// A whole value keeps its ".0". With "{:#}", versions of fmt differ in that.
+  std::string operator()(double value) const {
+    const std::string text = fmt::format("{}", value);
+    return text.find_first_not_of("-0123456789") == std::string::npos ? text + ".0" : text;
+  }
   std::string operator()(bool value) const { return value ? "true" : "false"; }
   std::string operator()(const Text& value) const { return quote(value.text); }
   std::string operator()(const Date&) const { return "a date"; }

@@ -12,6 +12,7 @@
 
 #include "tests/cli/servers.hpp"
 #include "tests/support/junit.hpp"
+#include "tests/support/needs.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -139,6 +140,7 @@ TEST_F(AFailure, StaysAFailureIfItCannotBeKept) {
 }
 
 TEST_F(AFailure, CanBeStoppedForGdbAndThenGoesOnAsBefore) {
+  HEARSAY_NEEDS("gdb");
   folder_.write("it.toml",
                 "cluster.nodes = 2\npublish.versions = 2\nclients.timed = false\nnodes.command = './node'\n");
   const Ended plain = here({"run", "it.toml", "--keep", "kept"});
@@ -164,6 +166,7 @@ TEST_F(AFailure, CanBeStoppedForGdbAndThenGoesOnAsBefore) {
 }
 
 TEST_F(AFailure, OfServersHasTheirPacketsAsAPcapFile) {
+  HEARSAY_NEEDS("tcpdump");
   command("run", "publish.versions = 1\n" + server("") + fault("loss", "drop", "probability = '30%'"),
           {"--keep", "kept"});
   std::size_t dropped = 0;
