@@ -18,6 +18,10 @@ import tempfile
 import termios
 import threading
 import time
+import warnings
+
+# From 3.12 on, Python warns of a fork if a joined thread has not quite ended. That is a matter of chance.
+warnings.simplefilter("ignore", DeprecationWarning)
 
 HERE = "127.0.0.1"
 CASES = []
