@@ -61,28 +61,6 @@ std::string span_in_words(Duration least, Duration more) {
   return format_duration(least) + (more == 0 ? "" : ".." + format_duration(least + more));
 }
 
-/// Whether each node can reach each other one in spite of a partition, perhaps through other nodes.
-bool stays_connected(const scenario::Fault& rule, const scenario::Scenario& scenario) {
-  const std::size_t nodes = scenario.cluster.nodes;
-  const auto is_unknown = [](const Selector* each) {
-    return each->random() || each->kind == Selector::Kind::role;
-  };
-  if (nodes > kMostNodesToName || std::ranges::any_of(scenario::selectors_in(rule), is_unknown)) return false;
-  std::vector<bool> is_cut(nodes * nodes);
-  for (const auto& [ones, others] : sides_of(rule, scenario.seed, scenario.cluster.nodes))
-    for (const NodeId one : ones)
-      for (const NodeId other : others) is_cut[one * nodes + other] = is_cut[other * nodes + one] = true;
-  std::vector<std::size_t> reached = {0};
-  std::vector<bool> is_reached(nodes);
-  for (std::size_t i = 0; i < reached.size(); ++i)
-    for (std::size_t next = 1; next < nodes; ++next)
-      if (!is_reached[next] && !is_cut[reached[i] * nodes + next]) {
-        is_reached[next] = true;
-        reached.push_back(next);
-      }
-  return reached.size() == nodes;
-}
-
 bool ends_with_its_round(const scenario::Fault& rule, const scenario::Scenario& scenario) {
   return std::ranges::any_of(scenario.faults, [&rule](const scenario::Fault& other) {
     return other.effect == Effect::settles && other.window.at >= rule.window.at &&
@@ -150,6 +128,9 @@ std::string Wording::in(std::string text) {
   });
   for (const Parameter& parameter : kind_.known.declaration.parameters)
     fill(parameter.name, [&] { return take(parameter.name); });
+  const std::string repeats =
+      rule_.limit && !is_lasting(rule_) ? ", for at most " + shown_count(*rule_.limit, "hit") : "";
+  if (!repeats.empty()) told_.emplace("limit");
   for (const auto& [key, form] : kPhrases)
     if (rule_.written.find(key) != nullptr && !told_.contains(key))
       text += fmt::format(fmt::runtime(form), take(key));
@@ -159,7 +140,7 @@ std::string Wording::in(std::string text) {
   if (rule_.window.every != 0)
     text +=
         (rule_.effect == Effect::joins ? ", one every " : ", every ") + format_duration(rule_.window.every);
-  text += restart();
+  text += repeats + restart();
 
   std::vector<std::string> others;
   for (const scenario::Member& each : rule_.written.members)
@@ -275,13 +256,34 @@ std::string Wording::sides() const {
   return fmt::format("{}", fmt::join(pairs, ", and between "));
 }
 
+bool cuts_without_splitting(const scenario::Fault& rule, const scenario::Scenario& scenario) {
+  const std::size_t nodes = scenario.cluster.nodes;
+  const auto is_unknown = [](const Selector* each) {
+    return each->random() || each->kind == Selector::Kind::role;
+  };
+  if (nodes > kMostNodesToName || std::ranges::any_of(scenario::selectors_in(rule), is_unknown)) return false;
+  std::vector<bool> is_cut(nodes * nodes);
+  for (const auto& [ones, others] : sides_of(rule, scenario.seed, scenario.cluster.nodes))
+    for (const NodeId one : ones)
+      for (const NodeId other : others) is_cut[one * nodes + other] = is_cut[other * nodes + one] = true;
+  std::vector<std::size_t> reached = {0};
+  std::vector<bool> is_reached(nodes);
+  for (std::size_t i = 0; i < reached.size(); ++i)
+    for (std::size_t next = 1; next < nodes; ++next)
+      if (!is_reached[next] && !is_cut[reached[i] * nodes + next]) {
+        is_reached[next] = true;
+        reached.push_back(next);
+      }
+  return reached.size() == nodes && std::ranges::count(is_cut, true) > 0;
+}
+
 std::string description_of(const scenario::Fault& rule, const scenario::Scenario& scenario, bool is_one_run) {
   scenario::Fault played = rule;
   if (is_lasting(rule) && ends_with_its_round(rule, scenario)) played.window.length = kNever;
   std::string what = Wording(std::move(played), scenario, is_one_run).instruction();
   what.front() = static_cast<char>(std::tolower(what.front()));
   if (!rule.role.empty()) what += ". This hits only nodes with the role " + quote(rule.role);
-  if (rule.effect == Effect::separates && stays_connected(rule, scenario))
+  if (rule.effect == Effect::separates && cuts_without_splitting(rule, scenario))
     what += ". These links alone do not split the cluster";
   return fmt::format("{}: {}.", time_in_words(rule, scenario, is_one_run), what);
 }

@@ -48,6 +48,9 @@ class Wording {
                                               "until", "every", "optional", "when"};
 };
 
+/// Whether a partition cuts links between nodes, but each node can still reach each other one through others.
+bool cuts_without_splitting(const scenario::Fault& rule, const scenario::Scenario& scenario);
+
 /// Says how Hearsay has understood a fault: which nodes, which links, when, and how much.
 std::string description_of(const scenario::Fault& rule, const scenario::Scenario& scenario, bool is_one_run);
 

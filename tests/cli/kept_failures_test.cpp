@@ -177,7 +177,7 @@ TEST_F(KeptFailures, OfAShardOutlastItsInterruption) {
   EXPECT_THAT(merged.out,
               AllOf(HasSubstr(fmt::format("found in {} runs, but not everything was tested: part 2 of 2",
                                           resumed["runs"].get<int>())),
-                    HasSubstr("Not tested:\n  whether versions spread")));
+                    HasSubstr("Not tested:\n  whether writes spread")));
   EXPECT_THAT(here({"run", "all.json#0"}).err,
               HasSubstr("this search has no such failure; it has:\n  all.json#"));
 }

@@ -68,6 +68,8 @@ TEST(TryCommand, RunsOneTestByItsName) {
   const Folder folder;
   const std::string node = "python3 -S " + folder.write("node.py", kFourPeers);
   const Ended tried = hearsay({"try", "--workload", "broadcast", "--only", "slow links", node});
+  EXPECT_THAT(hearsay({"try", "--workload", "broadcast", "--only", "slow links", "--junit", "-", node}).out,
+              HasSubstr("message=\"not run: --only leaves it out\""));
   EXPECT_EQ(tried.exit_code, 0) << tried.out << tried.err;
   EXPECT_THAT(tried.out, ::testing::AllOf(HasSubstr("✓  slow links"), HasSubstr("Tests: 1 passed")));
   EXPECT_THAT(hearsay({"try", "--only", "loss", "--runs", "5", node}).err, HasSubstr("add --only search"));

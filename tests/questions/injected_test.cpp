@@ -44,6 +44,14 @@ TEST(Injected, EachFaultIsToldAsItWasUnderstood) {
       {"kind = 'partition', between = [[0, 1], [2, 3]], at = '1s'",
        "From 1s to the end: cut the network between node 0 and node 1, and between node 2 and node 3. These "
        "links alone do not split the cluster."},
+      {"kind = 'kill', nodes = 1, at = '1s', every = '1s', limit = 2, restart_after = '10ms'",
+       "At 1s: kill node 1, every 1s, for at most 2 hits. Start again after 10ms, with an empty state."},
+      {"kind = 'churn', nodes = '0..4', rate = '2/s'",
+       "During the whole run: kill and restart random nodes out of nodes 0..4. Start again after 1s, with an "
+       "empty state (rate = 2/s)."},
+      {"kind = 'partition', between = ['initiator', '*']",
+       "During the whole run: cut the network between the initiator on one side and nodes 0..5 on the "
+       "other."},
       {"kind = 'partition', between = [0, '*']",
        "During the whole run: cut the network between node 0 on one side and nodes 1..5 with the initiator "
        "on the other."}};
@@ -51,6 +59,24 @@ TEST(Injected, EachFaultIsToldAsItWasUnderstood) {
     const scenario::Scenario scenario = six_nodes_with("{ " + fault + " }");
     EXPECT_EQ(faults::description_of(scenario.faults.front(), scenario, false), words);
   }
+}
+
+TEST(Injected, OnlyAPartitionThatSplitsTheClusterGetsAdviceOnTheInitiator) {
+  const auto text_of = [](const std::string& sides) {
+    return to_text(simulated(six_nodes_with("{ kind = 'partition', between = " + sides + " }")),
+                   {.width = 200});
+  };
+  EXPECT_THAT(text_of("['0..2', '3..5']"), HasSubstr("does not cut off the initiator"));
+  EXPECT_THAT(text_of("[[0, 1], [2, 3]]"), ::testing::Not(HasSubstr("initiator")));
+}
+
+TEST(Injected, AFaultThatOutlastsTheRunSaysSo) {
+  const auto text_of = [](const std::string& keys) {
+    return to_text(simulated(six_nodes_with("{ kind = 'drop', " + keys + " }")), {.width = 200});
+  };
+  EXPECT_THAT(text_of("ramp = { from = '0%', to = '80%', over = '10m' }"), HasSubstr("before the ramp did."));
+  EXPECT_THAT(text_of("probability = '1%', for = '10m'"), HasSubstr("before the fault did."));
+  EXPECT_THAT(text_of("probability = '1%', for = '1s'"), ::testing::Not(HasSubstr("The run ended")));
 }
 
 TEST(Injected, ARandomVictimIsNamedInTheFaultAndInTheVersionsThatMissedIt) {

@@ -58,6 +58,19 @@ TEST(CheckText, AnUnchangedScenarioTakesOneLineAndHasNoRules) {
   EXPECT_EQ(counts_in_words(checks), "0 of 1 scenario regressed");
 }
 
+TEST(CheckText, APercentileOfMoreRunsIsShownOnlyIfItIsWorse) {
+  Checks checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
+  checks.all[0].changes = {{.subject = "commit_latency.p99",
+                            .of = Change::Of::latency,
+                            .before = 3e6,
+                            .now = 4e6,
+                            .is_of_more_runs = true,
+                            .seeds = {1}}};
+  EXPECT_THAT(to_text(checks, {}), Not(HasSubstr("latency")));
+  checks.all[0].changes[0].worse = true;
+  EXPECT_THAT(to_text(checks, {}), AllOf(HasSubstr("p99 latency"), HasSubstr("from all of its runs")));
+}
+
 TEST(CheckMarkdown, BeginsWithTheVerdict) {
   EXPECT_THAT(
       to_markdown(some_checks()),

@@ -85,6 +85,14 @@ TEST(Junit, AWarningIsNoFailureButIsTold) {
               AllOf(StartsWith("fail: "), HasSubstr("it is infinite")));
 }
 
+TEST(Junit, ACheckThatDoesNotApplyIsSkipped) {
+  Result result = lossy();
+  result.judgement.expectations.back().is_waived = true;
+  const Xml xml({.results = {result}});
+  EXPECT_EQ(xml.suites().at(0).attribute("skipped").as_int(), 1);
+  EXPECT_TRUE(xml.test("lost <= 1").child("skipped"));
+}
+
 TEST(Junit, SeedAndCommandAreProperties) {
   Result result = lossy();
   result.command = "hearsay run 'a b.toml' --world live --seed 7";

@@ -37,7 +37,7 @@ TEST(Markdown, ShowsVerdictsExpectationsEvidenceAndHowToRepeat) {
 
 - fault "late" never hit: its window never opened
 
-- lost version 7: reached 48 of 50 nodes; "bad wifi" dropped 31 messages to the other nodes; 1 message to the other nodes failed
+- lost version 7: reached 48 of 50 nodes; "bad wifi" dropped 31 messages to nodes that lack it; 1 message to nodes that lack it failed
 
 To reproduce:
 

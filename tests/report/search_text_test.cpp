@@ -85,6 +85,16 @@ TEST_F(TextOfASearch, JunitHasTheTimeOfEachTestOnce) {
                                                    ::testing::HasSubstr(R"(name="partition" time="2.000")")));
 }
 
+TEST_F(TextOfASearch, JunitHasOneCaseForEachTestWithAllOfItsWarnings) {
+  record::Facts& calm = record_.tests["calm"].facts;
+  calm.bugs[{Of::warning, "one"}].text = "first";
+  calm.bugs[{Of::warning, "two"}].text = "second";
+  const TestSuite suite = test_suite(Tried{.summary = record::summarize(record_)});
+  ASSERT_EQ(suite.cases.size(), 3U);
+  EXPECT_EQ(suite.cases[0].end, TestCase::End::warned);
+  EXPECT_EQ(suite.cases[0].message, "first; second");
+}
+
 TEST_F(TextOfASearch, ThePageLeadsWithFailuresAndPropertiesAndAdvisesNoMoreRuns) {
   const record::Nights nights = {{{record_}}};
   const std::string page = to_html(nights, record::histories_of(nights), "page.html");

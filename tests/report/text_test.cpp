@@ -34,7 +34,7 @@ Nodes reached   99.8%
 Messages        15030 sent, 752 per version
 Total loss      29.9% of messages
 
-lost version 7: reached 48 of 50 nodes; "bad wifi" dropped 31 messages to the other nodes; 1 message to the other nodes failed
+lost version 7: reached 48 of 50 nodes; "bad wifi" dropped 31 messages to nodes that lack it; 1 message to nodes that lack it failed
 )");
 }
 
@@ -121,6 +121,12 @@ TEST(Text, ShowsOfWhichPhaseAnExpectationIsAndThatItOnlyWarns) {
   const std::string text = to_text(result, {.width = 200});
   EXPECT_THAT(text, HasSubstr("  ?  commit_rate >= 99% during \"bad wifi\"  19 of 20"));
   EXPECT_THAT(text, HasSubstr("  !  commit_latency.max <= 8s (warn)       it is infinite"));
+}
+
+TEST(Text, CountsEachExpectationThatOnlyWarns) {
+  Result result = lossy();
+  for (verdict::Judged& judged : result.judgement.expectations) judged.severity = scenario::Severity::warn;
+  EXPECT_EQ(counts_in_words(result), "1 of 3 expectations passed in 1 run; 2 warned");
 }
 
 TEST(Text, ShowsWhenAFaultOnNodesActed) {

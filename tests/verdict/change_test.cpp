@@ -69,6 +69,18 @@ auto sends(std::uint64_t messages) {
 
 TEST(Change, NothingIsWorseWhereNothingChanged) { EXPECT_THAT(worse(runs(), runs()), IsEmpty()); }
 
+TEST(Change, FewerRunsAreShownBesideTheSameRunsOfTheBaseline) {
+  const auto late_loss = [](std::uint32_t run, measure::Outcome& one) {
+    if (run == kRuns - 1) lose(one.versions.front());
+  };
+  const scenario::Scenario scenario = expecting({"lost == 0"});
+  for (const Change& change :
+       changes(figures_of(scenario, runs(late_loss)), scenario, runs({}, 50), kAlarm)) {
+    EXPECT_EQ(change.is_of_more_runs, change.of == Change::Of::latency) << change.subject;
+    EXPECT_TRUE(change.is_of_more_runs || change.before == change.now) << change.subject;
+  }
+}
+
 // The allowed chance of a false alarm is divided by this count, so it must match the number of judged
 // changes.
 TEST(Change, AsManyAreCountedAsAreJudged) {

@@ -367,5 +367,14 @@ TEST(Judge, ABoundOnAQuantileShowsThatQuantile) {
             "no version was committed or lost yet");
 }
 
+TEST(Judge, ATimeThatWasInterruptedIsOnlyALowerBound) {
+  measure::Outcome outcome = outcome_of(1, 0);
+  measure::Tally& detection = outcome.programs.emplace().figures.emplace_back()["detection"];
+  detection.censor(2 * kSecond);
+  EXPECT_EQ(judge_one("detection <= 1s", outcome).why, "it is more than 2s");
+  detection.add(3 * kSecond);
+  EXPECT_EQ(judge_one("detection <= 1s", outcome).why, "it is 3s");
+}
+
 }  // namespace
 }  // namespace hearsay::verdict

@@ -20,6 +20,7 @@
 #include "questions/try/suite.hpp"
 #include "results/report/check.hpp"
 #include "results/report/comparison.hpp"
+#include "results/report/layout.hpp"
 #include "results/report/limit.hpp"
 #include "results/report/report.hpp"
 #include "results/report/table.hpp"
@@ -190,7 +191,13 @@ void list_tests() {
     }
   }
   const Outputs out;
-  out.say(table.text("", out.style().width));
+  out.say(table.text("", out.style().width) + '\n' +
+          report::wrapped("`try` runs only the tests that fit a program. Some need four nodes, \"members\", "
+                          "roles or actions in "
+                          "[nodes]. The tests of two releases need --from, and the crashes of Maelstrom "
+                          "programs need --crash.",
+                          0, out.style().width) +
+          '\n');
 }
 
 /// What each command that writes results can write.

@@ -46,7 +46,7 @@ std::string notice_on_pairs(const scenario::Fault& fault) {
       "\"between\" in fault {} is a list of {} pairs, so it cuts only the links within each pair{}",
       quote(fault.name), pairs.size(),
       cuts.size() > kMostCuts ? ""
-                              : fmt::format(". To split the cluster into these sides, write between = [{}]",
+                              : fmt::format(". To cut all links between these sides, write between = [{}]",
                                             fmt::join(cuts, ", ")));
 }
 

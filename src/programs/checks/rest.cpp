@@ -124,7 +124,7 @@ Kind rest() {
       .name = "rest",
       .figures = {{.name = kTraffic,
                    .meaning = "the packets of servers in the last 10 s of a run, when they should be idle",
-                   .plain = "idle traffic",
+                   .plain = "idle packets",
                    .zero = Figure::Zero::never,
                    .label = "packets at rest",
                    .is_traffic = true,

@@ -110,16 +110,19 @@ void want_features_of(const Subject& subject, const std::set<Build>& builds, boo
   const scenario::Server server = subject.server().value_or(scenario::Server());
   const scenario::Search& search = subject.file.search;
   std::uint64_t place = 0;
-  const auto add = [&](bool is_open, const std::string& what, const std::string& remedy) {
-    if (is_open) recorder.want({Of::feature, what}, {what, remedy, ++place});
+  // Stored parts know a feature by its name, which is `what` unless it is given.
+  const auto add = [&](bool is_open, const std::string& what, const std::string& remedy,
+                       const char* name = nullptr) {
+    if (is_open) recorder.want({Of::feature, name == nullptr ? what : name}, {what, remedy, ++place});
   };
 
-  add(subject.has_versions() && !subject.crash && !subject.has_one_process(),
-      "whether versions survive a kill", "--crash");
-  add(!subject.has_versions(), "whether versions spread", R"("write" and "read" in [nodes])");
+  add(subject.has_versions() && !subject.crash && !subject.has_one_process(), "whether writes survive a kill",
+      "--crash", "whether versions survive a kill");
+  add(!subject.has_versions(), "whether writes spread", R"("write" and "read" in [nodes])",
+      "whether versions spread");
   add(has_machines && !subject.has_members(), "who is believed alive", R"("members" in [nodes])");
-  add(subject.has_versions() && server.read && server.read->every == 0, "whether a node forgets a version",
-      R"("every" in "read")");
+  add(subject.has_versions() && server.read && server.read->every == 0, "whether a node forgets a write",
+      R"(the key "every" in "read", which repeats reads)", "whether a node forgets a version");
   add(is_server && subject.has_versions() && !subject.is_map(), "values that replace others",
       R"({key} in "write")");
   add(subject.is_map() && !server.erase, "deleted keys that come back", R"("delete" in [nodes])");

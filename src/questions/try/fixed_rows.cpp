@@ -162,6 +162,8 @@ void FixedRows::plan(const std::vector<Row>& rows) {
   for (const Row& row : rows) names.push_back(row.name);
   if (tester_.plan.rounds != 0U || !tester_.plan.only.empty()) names.emplace_back(kSearch);
   recorder_.plan(names);
+  for (const std::string& name : names)
+    if (!tester_.plan.has(name)) recorder_.leave_out(name);
 }
 
 /// Takes out the first row, which has run, and those that the plan leaves out.

@@ -19,6 +19,10 @@ void Recorder::plan(const std::vector<std::string>& tests) {
   for (std::size_t place = 0; place < tests.size(); ++place) record_.tests[tests[place]].place = place;
 }
 
+void Recorder::leave_out(const std::string& test) {
+  record_.tests[test].text = "not run: --only leaves it out";
+}
+
 void Recorder::want(const record::Item& item, const record::Wanted& wanted) {
   record::join(record_.wanted.try_emplace(item, wanted).first->second, wanted);
 }

@@ -26,6 +26,9 @@ class Recorder {
 
   /// Notes the tests that should run, in their order.
   void plan(const std::vector<std::string>& tests);
+
+  /// Notes that the user has not chosen a planned test.
+  void leave_out(const std::string& test);
   void want(const record::Item& item, const record::Wanted& wanted);
   void set_conditions(const std::string& conditions) { record_.conditions = conditions; }
   void set_pairs(std::uint64_t pairs) { record_.pairs = pairs; }

@@ -155,7 +155,7 @@ class Conclusions {
         summary_.undecided.push_back(name);
       if (test.end == Test::End::not_run &&
           (name != kGenerated || generated_.runs + generated_.unjudged == 0))
-        add_line({Line::End::not_run, name, why});
+        add_line({Line::End::not_run, name, test.text.empty() ? why : test.text});
     }
   }
 

@@ -2,6 +2,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 #include <tuple>
 #include <utility>
 
@@ -21,7 +22,6 @@ namespace hearsay::report {
 namespace {
 
 using verdict::Change;
-
 using verdict::Verdict;
 
 constexpr std::string_view kLegend =
@@ -50,7 +50,7 @@ std::string size_of(const Change& change) {
     case Change::Of::messages:
       return change.before <= 0 || change.before >= never || change.now >= never
                  ? ""
-                 : fmt::format("{:+.0f}%", 100 * (change.now / change.before - 1));
+                 : fmt::format("{:+}%", std::llround(100 * (change.now / change.before - 1)));
     default:
       return "";
   }
@@ -82,12 +82,14 @@ std::string remark_on(const Change& change, const TextStyle& style) {
                          : "";
 }
 
-/// Without details, only the metrics that have changed get a row. A note has a whole signature.
+/// Without details, only the metrics that have changed get a row. Two values of different runs differ by
+/// chance, so they need another sign of a change. A note has a whole signature.
 std::vector<Change> shown_changes(const Check& check, const TextStyle& style) {
   std::vector<Change> all = check.changes;
   std::erase_if(all, [&](const Change& each) {
     const bool is_same =
-        !each.worse && !each.unsure && shown_value(each, each.before) == shown_value(each, each.now);
+        !each.worse && !each.unsure &&
+        (each.is_of_more_runs || shown_value(each, each.before) == shown_value(each, each.now));
     return each.of == Change::Of::signature || (is_same && !style.has_details);
   });
   return all;
@@ -118,13 +120,16 @@ std::string legend_of(const Checks& checks, const TextStyle& style) {
   return '\n' + wrapped(kLegend, 0, style.width) + '\n' + (has_servers ? legend_of_servers() : "");
 }
 
-std::vector<std::string> notes_on(const Check& check) {
+std::vector<std::string> notes_on(const Check& check, const TextStyle& style) {
   std::vector<std::string> all;
   all.reserve(check.told.size());
   for (const std::string& line : check.told) all.push_back(printable(line));
   const measure::Summary summary = measure::summarize(check.result.outcome);
   if (summary.never_entered > 0)
     all.push_back(fmt::format("{} of {} versions reached no node", summary.never_entered, summary.published));
+  if (std::ranges::any_of(shown_changes(check, style), &Change::is_of_more_runs))
+    all.emplace_back(
+        "the baseline's latency percentiles come from all of its runs; the verdict compares the same seeds");
   for (const Change& change : check.changes)
     if (change.of == Change::Of::signature) all.push_back("worse: " + printable(change_text(change)));
   for (const std::string& line : check.reasons) all.push_back("inconclusive: " + printable(line));
@@ -240,7 +245,8 @@ std::string to_text(const Checks& checks, const TextStyle& style) {
   std::string text = "\n";
   for (const Check& check : checks.all) {
     text += marked_line(check.verdict, mark_of(check), headline_of(check), style);
-    for (const std::string& note : notes_on(check)) text += "     " + wrapped(note, 7, style.width) + '\n';
+    for (const std::string& note : notes_on(check, style))
+      text += "     " + wrapped(note, 7, style.width) + '\n';
     if (const std::vector<Change> changes = shown_changes(check, style); !changes.empty())
       text += table_of(changes, style).text("     ", style.width);
   }
@@ -259,7 +265,7 @@ std::string to_markdown(const Checks& checks) {
     text += fmt::format("\n### {} {}\n", mark_of(check), markdown_text(headline_of(check)));
     if (const std::vector<Change> changes = shown_changes(check, {}); !changes.empty())
       text += '\n' + table_of(changes, {}).markdown();
-    const std::vector<std::string> notes = notes_on(check);
+    const std::vector<std::string> notes = notes_on(check, {});
     if (!notes.empty()) text += '\n';
     for (const std::string& note : notes) text += "- " + markdown_text(note) + '\n';
   }

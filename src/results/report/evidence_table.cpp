@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/rounded.hpp"
 #include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
@@ -73,6 +74,20 @@ std::string hits_in_words(const Evidence& fault, std::uint32_t runs) {
   return fmt::format("It hit {} of {} ({}).", fault.hit, shown_count(fault.eligible, "message"), share);
 }
 
+/// The description tells the whole course of a fault. This says if the only run did not last that long.
+std::string early_end(const Evidence& fault, const Result& result) {
+  const auto rule = std::ranges::find(result.scenario.faults, fault.name, &scenario::Fault::name);
+  if (rule == result.scenario.faults.end() || !fault.opened || fault.off || result.outcome.runs > 1 ||
+      rule->when)
+    return "";
+  const Duration left = result.outcome.duration - rule->window.at;
+  const bool cuts_ramp = rule->ramp && rule->ramp->over > left;
+  const bool cuts_window = fault.instants == 0 && rule->window.length != kNever && rule->window.length > left;
+  if (!cuts_ramp && !cuts_window) return "";
+  return fmt::format(" The run ended at {}, before the {} did.", rounded_duration(result.outcome.duration),
+                     cuts_ramp ? "ramp" : "fault");
+}
+
 }  // namespace
 
 Table faults_of(const measure::Outcome& outcome) {
@@ -103,7 +118,7 @@ Table faults_with_hits(const Result& result) {
   for (const Evidence& fault : result.outcome.faults) {
     const std::string description = printable(description_of(fault, result));
     table.add({printable(fault.name), description.empty() ? fault.kind : description});
-    table.add({"", hits_in_words(fault, result.outcome.runs)});
+    table.add({"", hits_in_words(fault, result.outcome.runs) + early_end(fault, result)});
   }
   return table;
 }

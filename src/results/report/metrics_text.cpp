@@ -196,6 +196,13 @@ std::string times(const checks::Figure& figure, const measure::Tally& all,
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
+std::string_view over_runs(checks::Figure::Total total) {
+  using Total = checks::Figure::Total;
+  return total == Total::sum    ? " (sum of all runs)"
+         : total == Total::mean ? " (mean of all runs)"
+                                : " (worst run)";
+}
+
 /// Traffic, and a count of 0, are details. An expectation on such a figure shows its value anyway.
 void add_checks(const measure::Programs& programs, const scenario::Scenario& scenario, bool has_details,
                 Table& table) {
@@ -215,6 +222,8 @@ void add_checks(const measure::Programs& programs, const scenario::Scenario& sce
     if (const std::optional<measure::Tally> per = programs.tally_of(figure->per))
       text +=
           " in " + rounded_duration(figure->total == checks::Figure::Total::mean ? per->greatest : per->sum);
+    if (figure->unit == checks::Figure::Unit::count && programs.figures.size() > 1)
+      text += over_runs(figure->total);
     if (!text.empty()) table.add({capitalized(std::string(figure->plain)), text});
   }
 }
@@ -246,7 +255,8 @@ Table metrics_of(const Result& result, bool has_details) {
   if (const std::string loss = loss_in_words(losses, loss_legend({}, {}, losses).units); !loss.empty())
     table.add({"Total loss", loss + (outcome.programs ? ", outside of recovery periods" : "")});
   if (outcome.programs || has_details)
-    table.add({"Duration", fmt::format("{} ({})", rounded_duration(outcome.duration), outcome.world)});
+    table.add({"Duration", fmt::format("{} ({}{})", rounded_duration(outcome.duration), outcome.world,
+                                       outcome.runs > 1 ? "; sum of all runs" : "")});
   if (outcome.served) table.add({"Staleness", staleness(*outcome.served)});
   if (outcome.programs && outcome.programs->maelstrom.operations > 0)
     table.add({"Maelstrom", as_maelstrom(*outcome.programs, outcome.runs)});

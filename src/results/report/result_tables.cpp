@@ -56,11 +56,11 @@ std::string obstacles(const Outcome& outcome, const VersionRecord& version) {
   if (version.down > 0)
     text += fmt::format("; {} {} down", down_nodes_of(version), version.down == 1 ? "was" : "were");
   for (const measure::Taken& taken : version.taken) {
-    text += fmt::format("; {} dropped {} to the other nodes", quote(outcome.faults.at(taken.fault).name),
+    text += fmt::format("; {} dropped {} to nodes that lack it", quote(outcome.faults.at(taken.fault).name),
                         shown_count(taken.messages, "message"));
   }
   if (version.refused > 0)
-    text += fmt::format("; {} to the other nodes failed", shown_count(version.refused, "message"));
+    text += fmt::format("; {} to nodes that lack it failed", shown_count(version.refused, "message"));
   return text;
 }
 

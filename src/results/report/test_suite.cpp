@@ -20,6 +20,7 @@ std::string to_repeat(const std::string& command) {
 }
 
 End end_of(const verdict::Judged& judged) {
+  if (judged.is_waived) return End::skipped;
   if (judged.verdict == Verdict::pass) return End::pass;
   if (judged.severity == scenario::Severity::warn) return End::warned;
   return judged.verdict == Verdict::fail ? End::fail : End::error;
@@ -56,10 +57,11 @@ Location place(const scenario::Scenario& scenario, std::size_t i) {
 }
 
 /// The test case of an expectation. It fails if the expectation fails, and is an error if that is
-/// inconclusive. If the expectation is only a warning, the case is never worse than `warned`.
+/// inconclusive. If the expectation is only a warning, the case is never worse than `warned`. A check that
+/// does not apply is skipped.
 TestCase test_case(const verdict::Judged& judged, const Location& where, const std::string& command) {
   TestCase shown = {.name = in_full(judged), .end = end_of(judged), .where = where};
-  const std::string verdict(verdict::to_string(judged.verdict));
+  const std::string verdict(judged.is_waived ? "skipped" : verdict::to_string(judged.verdict));
   shown.details = fmt::format("{}: {}\n{}\n", verdict, shown.name, judged.why);
   if (shown.end == End::pass) return shown;
   shown.type = verdict;

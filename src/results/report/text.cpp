@@ -10,6 +10,7 @@
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "faults/wording.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
@@ -28,8 +29,9 @@ using measure::Outcome;
 using verdict::Verdict;
 
 /// The initiator is a client. A partition that does not name it lets new versions reach both sides.
-bool spares_initiator(const scenario::Fault& fault) {
-  if (fault.effect != scenario::Effect::separates) return false;
+bool spares_initiator(const scenario::Fault& fault, const scenario::Scenario& scenario) {
+  if (fault.effect != scenario::Effect::separates || faults::cuts_without_splitting(fault, scenario))
+    return false;
   const auto has_it = [](const scenario::Selector& side) {
     return side.kind == scenario::Selector::Kind::all || side.kind == scenario::Selector::Kind::initiator;
   };
@@ -37,12 +39,14 @@ bool spares_initiator(const scenario::Fault& fault) {
                               [&](const scenario::Sides& pair) { return has_it(pair.a) || has_it(pair.b); });
 }
 
-std::string faults(const Result& result, const TextStyle& style) {
+std::string faults_in(const Result& result, const TextStyle& style) {
   if (result.outcome.faults.empty()) return "";
   std::string text = "\nFaults\n" + faults_with_hits(result).text("  ", style.width);
   if (style.has_details) text += '\n' + faults_of(result.outcome).text("  ", style.width);
   const bool has_initiator = result.scenario.programs.command.empty() && result.scenario.publish.entries == 0;
-  const auto spared = std::ranges::find_if(result.scenario.faults, spares_initiator);
+  const auto spared = std::ranges::find_if(result.scenario.faults, [&](const scenario::Fault& each) {
+    return spares_initiator(each, result.scenario);
+  });
   if (has_initiator && spared != result.scenario.faults.end())
     text += fmt::format("  {}\n", wrapped(fmt::format("{} does not cut off the initiator, which publishes to "
                                                       "both sides. To put it on side A: between = [[A, B], "
@@ -174,7 +178,7 @@ std::string end_of_log(const measure::Finding& crash) {
 std::string to_text(const Result& result, const TextStyle& style) {
   return (result.program.empty() ? ""
                                  : wrapped("program: " + printable(result.program), 2, style.width) + '\n') +
-         faults(result, style) + checks_in(result, style) + first_crash(result.outcome) + '\n' +
+         faults_in(result, style) + checks_in(result, style) + first_crash(result.outcome) + '\n' +
          metrics_of(result, style.has_details).text("", style.width) + lost(result.outcome, style) +
          repeats(result.outcome, style);
 }
@@ -185,11 +189,12 @@ std::string counts_in_words(const Result& result) {
   std::uint64_t warned = 0;
   std::uint64_t undecided = 0;
   for (const verdict::Judged& judged : result.judgement.expectations) {
-    const bool only_warns = judged.severity == scenario::Severity::warn;
-    if (judged.is_waived || (only_warns && judged.verdict == Verdict::inconclusive)) continue;
+    if (judged.is_waived) continue;
     ++all;
-    if (judged.verdict == Verdict::inconclusive) ++undecided;
-    if (judged.verdict == Verdict::fail) ++(only_warns ? warned : failed);
+    if (judged.verdict == Verdict::pass) continue;
+    ++(judged.severity == scenario::Severity::warn ? warned
+       : judged.verdict == Verdict::fail           ? failed
+                                                   : undecided);
   }
   const std::string runs = shown_count(result.outcome.runs, "run");
   if (all == 0) return "No expectations were checked in " + runs;

@@ -101,6 +101,22 @@ nlohmann::ordered_json line_object(const record::Line& line, const record::Summa
           {"repeat", text_or_null(warning == nullptr ? "" : warning->example.repeat)}};
 }
 
+/// A test counts once. So its warnings join its case, which keeps the graver end.
+void add_case(TestCase added, std::vector<TestCase>& cases) {
+  const auto same = std::ranges::find(cases, added.name, &TestCase::name);
+  if (same == cases.end() || (same->end != TestCase::End::warned && added.end != TestCase::End::warned))
+    return cases.push_back(std::move(added));
+  if (same->end == TestCase::End::warned && added.end == TestCase::End::warned) {
+    same->message += "; " + added.message;
+  } else if (same->end == TestCase::End::pass || same->end == TestCase::End::skipped ||
+             added.end == TestCase::End::fail || added.end == TestCase::End::error) {
+    same->end = added.end;
+    same->type = added.type;
+    same->message = added.message;
+  }
+  same->details += added.details;
+}
+
 }  // namespace
 
 std::string to_json(const Tried& tried) {
@@ -198,7 +214,7 @@ TestSuite test_suite(const Tried& tried) {
       each.details += std::exchange(details[line.signature], "");
       if (++names[line.test] > 1) each.name += ": " + line.signature;
     }
-    suite.cases.push_back(std::move(each));
+    add_case(std::move(each), suite.cases);
   }
   return suite;
 }

@@ -222,7 +222,7 @@ std::string_view plain_name_of_test(std::string_view test) {
                                                 {"half attached", "partial partition"},
                                                 {"late news", "delayed updates"},
                                                 {"empty folder", "data directory lost"},
-                                                {"empty founder", "bootstrap node's data lost"}});
+                                                {"empty founder", "second node's data lost"}});
   const auto* const found = std::ranges::find(kPlain, test, &Names::first);
   return found == kPlain.end() ? "" : found->second;
 }

@@ -106,6 +106,9 @@ struct Change {
   bool is_traffic = false;
   bool is_outsized = false;  ///< Its mean or its tail is several times worse.
 
+  /// `before` comes from more runs than `now`, since a baseline keeps a quantile only for all of its runs.
+  bool is_of_more_runs = false;
+
   static constexpr std::size_t kMostSeeds = 3;
   std::vector<std::uint64_t> seeds = {};  ///< These runs show it most. The worst one comes first.
 

@@ -45,7 +45,9 @@ class Comparing {
   void share(const std::string& subject, const Row& before, const Row& now, double most_before,
              double most_now) {
     Change change{.subject = subject};
-    change.before = sum_of_runs(before) / (most_before * static_cast<double>(before.size()));
+    Row compared = before;
+    if (before_.paired) compared.resize(runs_);
+    change.before = sum_of_runs(compared) / (most_before * static_cast<double>(compared.size()));
     change.now = sum_of_runs(now) / (most_now * static_cast<double>(now.size()));
     if (!before_.paired) return add_unpaired(change, before, now, most_before == most_now);
     const Differences differences = add(change, [&](std::size_t run) {
@@ -64,6 +66,7 @@ class Comparing {
     Change change{.subject = "commit_latency." + quantile, .of = Change::Of::latency};
     change.before = static_cast<double>(before.latency);
     change.now = static_cast<double>(now.latency);
+    change.is_of_more_runs = before_.runs() > runs_;
     const auto versions = static_cast<double>(now_.versions);
     const Differences differences = add(change, [&](std::size_t run) {
       return static_cast<double>(now.committed[run]) / versions -

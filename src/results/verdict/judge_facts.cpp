@@ -148,11 +148,20 @@ std::vector<Fact> by_run(const Scenario& scenario, std::size_t expectation, cons
   return runs;
 }
 
-std::string seen(const Condition& condition, const Worst& worst) {
+/// Whether the worst value is a time whose measurement was interrupted, so that the true one is longer.
+bool is_censored(const Condition& condition, const Worst& worst, const Outcome& outcome) {
+  if (condition.figure == nullptr || !outcome.programs) return false;
+  const std::optional<measure::Tally> tally = outcome.programs->tally_of(condition.figure->name);
+  return tally && tally->censored > 0 && static_cast<double>(tally->greatest_censored) == worst.fact.seen;
+}
+
+std::string seen(const Condition& condition, const Worst& worst, const Outcome& outcome) {
   const auto [least, greatest, value] = worst.fact;
   if (condition.metric == Metric::signature) return value == 0 ? "the bug does not occur" : "the bug occurs";
   const bool is_range = worst.verdict == Verdict::inconclusive && least < greatest;
-  if (!is_range) return "it is " + in_words(condition, value);
+  if (!is_range)
+    return (is_censored(condition, worst, outcome) ? "it is more than " : "it is ") +
+           in_words(condition, value);
   return fmt::format("it is between {} and {}", in_words(condition, least), in_words(condition, greatest));
 }
 
@@ -309,8 +318,8 @@ void judge_fact(const Scenario& scenario, std::size_t expectation, const Outcome
       return;
     }
   judged.observed = shown(condition, value);
-  judged.why =
-      condition.metric == Metric::converged ? apart(outcome, worst.run, value) : seen(condition, worst);
+  judged.why = condition.metric == Metric::converged ? apart(outcome, worst.run, value)
+                                                     : seen(condition, worst, outcome);
   if (worst.verdict == Verdict::fail) judged.why += first_finding(condition, outcome, worst.run);
   std::vector<std::string> which;
   if (outcome.runs > 1 && knows_each_run(outcome))
