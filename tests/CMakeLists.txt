@@ -53,22 +53,8 @@ function(tests room)
 endfunction()
 
 # tools/test runs the tests without a label. .ci/run adds those with `gate`, and .ci/release those with `slow`.
-# These cost most, and a quicker test of each kind exists, so they are `slow`. So is each suite whose
-# name is Slow and a further word.
-set(slow Slow?*.* PapersStatistics.* ExactnessStatistics.WithTheShortestDeadline* All/PushLiveStatistics.*
-         LimitTest.StatisticsOfCoverage* ShippedChanges.* KnownFailures.EachSignature* TryCommand.PrintsACommandThatRepeats*
-         TwentyMoments/*/1 TwentyMoments/*/2 TwentyMoments/*/3 KeptFailures.OfAShardOutlast* MuchWork.IsNoHang*
-         Membership.LimitSaysHowMuchLoss* Turns.ShowARace* TryWithServers.PassesACorrectNodeOfSwim*
-         Rounds.OfASearchGiveTheSameResult* Programs.GiveTheSameResultSideBySide Programs.AreTriedThoughTheyDie*
-         Programs.ThatForgetAllAreShrunk* Programs.ThatFailWhenTwoMessagesCross* Programs.ThatComputeForEver*
-         Programs.AreHeldToOlderOnes Operations.TheReportOfACrashOrAHang* MaelstromCommand.FailsANodeThatNeverRetries*
-         MaelstromCommand.GivesUpOnNodes* Threads.TrySaysHowToBuild* TryWithServers.AnUnknownServer*
-         TryCommand.KeepsAFailureThatItHasTold* ForbiddenLines.AreKeptInAStore* With256MiB.ACostThatDoesNotGrow*
-         With256MiB.AFaultOnMillions* TooLarge.IsToldByOther* UserInput.APathOfAProgram*
-         OneMachine.KeepsSixtyFour* MachinesThatSend.TooManyPackets* Liveness.TrySavesItsDemand*
-         Folder/RealScenario.Passes/config_push Gate.ANewCrashFailsAtOnce* Gate.TrafficThatComes* AsItIs.InitWritesWhatItSees
-         MoreChecks.AStormAndALeak* TryWithServers.TheExamplesOfUdp* FileOfNights.ABugComesInTheSecondNight*
-         Accepted.TwoNullPointers* Programs.ThatLoopInTheirOnlyThread* Servers.ShrinkAndExplain* Threads.TheCheckForLeaks*)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS slow.txt)
+file(STRINGS slow.txt slow REGEX "^[^#]")
 list(JOIN slow : slow)
 set(not_in_shards *Statistics*)
 if(NOT HEARSAY_SANITIZE)
@@ -200,7 +186,8 @@ if(NOT HEARSAY_SANITIZE)
     add_test(NAME ${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs/check.py $<TARGET_FILE:hearsay> ${PROJECT_SOURCE_DIR}/${page})
     set_tests_properties(${page} PROPERTIES TIMEOUT 600 COST 1000 LABELS gate)
   endforeach()
-  set_tests_properties(docs/tutorial.md docs/maelstrom.md docs/servers.md PROPERTIES LABELS slow)
+  set_tests_properties(docs/tutorial.md docs/maelstrom.md docs/servers.md docs/failures.md docs/recipes.md
+                       PROPERTIES LABELS slow)
   add_test(NAME docs/reference.md COMMAND bash -c
            "'${PROJECT_SOURCE_DIR}/tools/reference' '$<TARGET_FILE:hearsay>' | diff - '${PROJECT_SOURCE_DIR}/docs/reference.md'")
 endif()
