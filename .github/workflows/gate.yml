@@ -19,4 +19,7 @@ jobs:
       - run: apt-get update && apt-get install --yes ca-certificates git
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$PWD"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
       - run: .ci/run

@@ -12,6 +12,7 @@
 #include "programs/host/private_paths.hpp"
 #include "tests/cli/servers.hpp"
 #include "tests/support/build.hpp"
+#include "tests/support/needs.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -152,6 +153,7 @@ done)sh";
 }
 
 TEST_F(Deployment, ALookupThatTimesOutIsATemporaryFailureInGlibcMuslAndGo) {
+  HEARSAY_NEEDS("go");
   folder_.write("look.c", R"(#include <arpa/inet.h>
 #include <netdb.h>
 #include <stdio.h>

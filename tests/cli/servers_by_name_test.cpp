@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "tests/cli/single_runs.hpp"
+#include "tests/support/needs.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -25,6 +26,7 @@ TEST_F(ServersByName, TryKnowsTheProgramBehindEachCommonName) {
 }
 
 TEST_F(ServersByName, CompareDropsThePacketsOfAKnownServer) {
+  HEARSAY_NEEDS("serf");
   const Ended ended = here({"compare", "serf", "--loss=0,20%", "--repeat=1", "--set=cluster.nodes=2",
                             "--set=publish.versions=1", "--set=clients.quiet=2s", "--json=-"});
   ASSERT_EQ(ended.exit_code, 0) << ended.err;

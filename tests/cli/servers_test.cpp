@@ -1,6 +1,7 @@
 // Servers as nodes: each way to write and read, the errors for wrong descriptions, and blame.
 
 #include "tests/cli/servers.hpp"
+#include "tests/support/needs.hpp"
 
 #include <gmock/gmock.h>
 
@@ -172,6 +173,7 @@ TEST_F(Servers, ShrinkAndExplainTellWhatMatters) {
 }
 
 TEST_F(Servers, SerfSpreadsEventsAndSeesAKill) {
+  HEARSAY_NEEDS("serf");
   const Ended ended = command("run", R"(
 [nodes]
 command = "serf agent -node={name} -bind={address} -retry-join={peer} -retry-interval=1s"
@@ -188,6 +190,7 @@ commit = "alive"
 }
 
 TEST_F(Servers, RedisLosesWhatIsPublishedInALongPartition) {
+  HEARSAY_NEEDS("redis-server");
   const Ended ended = command("run", R"(
 cluster.nodes = 3
 clients.quiet = "10s"

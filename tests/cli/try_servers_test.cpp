@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "tests/cli/servers.hpp"
+#include "tests/support/needs.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -69,6 +70,7 @@ TEST_F(TryWithServers, AKnownServerTakesAPathAndFurtherArguments) {
 }
 
 TEST_F(TryWithServers, RedisRunsFromItsShippedDescription) {
+  HEARSAY_NEEDS("redis-server");
   const Ended ran = row("redis-server", "calm");
   EXPECT_EQ(ran.exit_code, 0) << ran.out << ran.err;
 }
