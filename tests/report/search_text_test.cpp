@@ -58,6 +58,11 @@ TEST_F(TextOfASearch, TellsTheEvidenceOfAFailureOnlyIfNoTimelineDoes) {
   EXPECT_THAT(terminal(), ::testing::HasSubstr("The evidence."));
 }
 
+TEST_F(TextOfASearch, ThatGoesOnNamesTheSignatureBelowEachFailure) {
+  EXPECT_THAT(text_of_lines(record::summarize(record_).lines, {}, true),
+              ::testing::ContainsRegex("a split\n +signature: never-merges\n"));
+}
+
 TEST_F(TextOfASearch, CountsWhatWasTestedAndListsItWithDetails) {
   record::Summary summary = record::summarize(record_);
   summary.has_stopped = false;

@@ -98,8 +98,10 @@ void TryPrinter::print_new(const std::vector<record::Line>& lines) {
       fresh.push_back(line);
     }
   }
+  // The summary of a search that goes on may be hours away, so its failures get their signatures at once.
   if (!fresh.empty())
-    heartbeat_.between([&] { outputs_.say(report::text_of_lines(fresh, outputs_.style())); });
+    heartbeat_.between(
+        [&] { outputs_.say(report::text_of_lines(fresh, outputs_.style(), options_.keeps_going)); });
 }
 
 void TryPrinter::progress(const std::string& line) { heartbeat_.set(line); }

@@ -68,17 +68,22 @@ class Membership final : public Check {
     const history::PhaseChange& end = context_.history.phase();
     beliefs_.conclude(context_.history.outages(), mute_, end.at, found, end.calm_since);
     add_ghosts(end.at, found);
-    if (!found.has_fallen && !is_any_member_up()) found.cannot_judge(kMistaken, "no node is up at the end");
+    if (!found.has_fallen && are_all_members_down())
+      found.cannot_judge(kMistaken, "no node is up at the end");
     found.measure(kWatched).add(std::min(end.at, scenario::last_deadline(context_.scenario)));
   }
 
  private:
   bool is_member(NodeId node) const { return context_.history.duties(node).is_member; }
 
-  bool is_any_member_up() const {
-    for (NodeId node = 0; node < context_.history.nodes(); ++node)
-      if (is_member(node) && context_.history.is_up(node)) return true;
-    return false;
+  /// A single member can be wrong about nobody, so it does not count.
+  bool are_all_members_down() const {
+    NodeId members = 0;
+    for (NodeId node = 0; node < context_.history.nodes(); ++node) {
+      if (is_member(node) && context_.history.is_up(node)) return false;
+      members += is_member(node) ? 1 : 0;
+    }
+    return members > 1;
   }
 
   /// An earlier identity that is still believed alive is a dead member.

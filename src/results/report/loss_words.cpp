@@ -98,9 +98,10 @@ void add_dropping_faults(const scenario::Scenario& scenario, const std::string& 
     add_once(legend.notes, fmt::format("The measured loss includes the fault {}{}. {}", quote(fault.name),
                                        origin, printable(faults::description_of(fault, scenario, false))));
     if (adds_loss && fault.has("probability"))
-      add_once(legend.advice, {fmt::format("To vary {} instead of adding a loss to it, replace --loss with:",
-                                           quote(fault.name)),
-                               "--vary " + shell_word(key_of_probability(fault) + "=0..60%:20%")});
+      add_once(legend.advice,
+               {fmt::format("To vary {} instead of adding a loss to it, give this option and no --loss:",
+                            quote(fault.name)),
+                "--vary " + shell_word(key_of_probability(fault) + "=0..60%:20%")});
   }
 }
 

@@ -28,7 +28,8 @@ struct Tried {
 };
 
 /// Returns lines for the terminal. A pass has one line, and all tests that did not run share one.
-std::string text_of_lines(const std::vector<record::Line>& lines, const TextStyle& style);
+std::string text_of_lines(const std::vector<record::Line>& lines, const TextStyle& style,
+                          bool has_signatures = false);
 
 /// Returns the timeline and the thresholds of a failure that was examined. It is empty if it has none.
 std::string text_of_failure(const record::Example& failure, const TextStyle& style);

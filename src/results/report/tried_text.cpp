@@ -21,6 +21,8 @@ namespace {
 using verdict::Verdict;
 using LineEnd = record::Line::End;
 
+constexpr std::size_t kIndentOfResults = 22;
+
 std::string text_of_pairs(const record::Summary& summary) {
   return summary.pairs == 0
              ? ""
@@ -155,13 +157,12 @@ std::string sentence_of_verdict(const record::Summary& summary) {
 }
 
 std::string text_of_line(const record::Line& line, const TextStyle& style) {
-  constexpr std::size_t kIndent = 22;
   const std::string name = fmt::format("{:<17}", line.test);
   const std::string_view plain = plain_name_of_test(line.test);
   const bool is_brief = !style.has_details && (line.end == LineEnd::passed || !line.brief.empty());
   const std::string& told = is_brief ? line.brief : line.text;
   const std::string text =
-      wrapped(plain.empty() ? told : fmt::format("({}) {}", plain, told), kIndent, style.width);
+      wrapped(plain.empty() ? told : fmt::format("({}) {}", plain, told), kIndentOfResults, style.width);
   const std::string head = line.end == LineEnd::passed ? coloured(Verdict::pass, "✓", style) + "  " + name
                            : line.end == LineEnd::untested ? "–  " + name
                            : line.end == LineEnd::failed
@@ -178,14 +179,18 @@ std::string_view word_of(record::Item::Of standing) {
                                                  : "known";
 }
 
-std::string text_of_lines(const std::vector<record::Line>& lines, const TextStyle& style) {
+std::string text_of_lines(const std::vector<record::Line>& lines, const TextStyle& style,
+                          bool has_signatures) {
   std::string text;
   std::vector<std::string> not_run;
-  for (const record::Line& line : lines)
+  for (const record::Line& line : lines) {
     if (line.end == LineEnd::not_run)
       not_run.push_back(line.test);
     else
       text += text_of_line(line, style);
+    if (has_signatures && line.end == LineEnd::failed)
+      text += fmt::format("{:{}}signature: {}\n", "", kIndentOfResults, printable(line.signature));
+  }
   if (not_run.empty()) return text;
   return text +
          text_of_line({LineEnd::untested, "not run", fmt::format("{}", fmt::join(not_run, ", "))}, style);
