@@ -81,10 +81,9 @@ TEST_F(Membership, IsNotCheckedIfNoNodeIsLeft) {
   const Ended ended = command("run", members("", fault("all", "kill", "nodes = '*'\nat = '1s'")));
   EXPECT_EQ(ended.exit_code, 2) << ended.out;
   EXPECT_THAT(ended.out, HasSubstr("no node is up at the end"));
-  EXPECT_EQ(command("run", members("", fault("all", "kill", "nodes = '*'\nat = '1s'")),
-                    {"--set", "cluster.nodes=1", "--set", "publish.versions=0"})
-                .exit_code,
-            0);
+  // The comma stands for an empty list of peers.
+  const std::string alone = members(",", fault("all", "kill", "nodes = '*'\nat = '1s'"));
+  EXPECT_EQ(command("run", alone, {"--set", "cluster.nodes=1"}).exit_code, 0);
 }
 
 TEST_F(Membership, FindingsNameWhatIsWrong) {

@@ -75,7 +75,7 @@ test('the page shows the present, also while no version settles', async (t) => {
   await press(page, 'Publish now');
   await says(page, '#moment', '11 of 11 that are up');
   await says(page, 'h2', 'Node 7 has not received version 1');
-  await page.getByRole('slider', { name: 'Moment' }).click();
+  await page.getByRole('slider', { name: 'Time since this version' }).click();
   await says(page, '#moment', /^Replay from \d+ s ago/);
   await press(page, 'Back to now');
   await says(page, '#moment', '11 of 11 that are up');

@@ -58,15 +58,18 @@ test('the page says when it does not draw every dropped message', async () => {
 
 test('a click into the climb shows the state of that moment', async () => {
   const page = await openReport(lossy, 'v=20&at=end');
-  const climb = page.getByRole('slider', { name: 'Moment' });
+  const climb = page.getByRole('slider', { name: 'Time since this version' });
   for (const x of [150, 250, 400]) {
-    const before = await valueOf(page, 'Moment');
+    const before = await valueOf(page, 'Time since this version');
     await climb.click({ position: { x, y: 200 } });
     await page.waitForFunction(
       (old) => Number(document.getElementById('climb')?.ariaValueNow) !== old,
       before,
     );
-    const [text, ms] = [await climb.getAttribute('aria-valuetext'), await valueOf(page, 'Moment')];
+    const [text, ms] = [
+      await climb.getAttribute('aria-valuetext'),
+      await valueOf(page, 'Time since this version'),
+    ];
     const [from, to] = [knew(20, ms - 1), knew(20, ms + 1)];
     const shown = Number(/ (\d+) of 50 know/.exec(text ?? '')?.[1]);
     assert.ok(shown >= from && shown <= to, `${text}: the recording says ${from} to ${to}`);
@@ -78,7 +81,7 @@ test('a key shows who serves which value, and who is behind', async () => {
   await says(page, '#moment', '6.2 s: 1 of 30 serves 11');
   await says(page, 'h2', '29 nodes behind');
   assert.match((await page.getByRole('row', { name: '16 nodes' }).textContent()) ?? '', /^516 nodes3\.20 s$/);
-  await page.getByRole('slider', { name: 'Moment' }).click({ position: { x: 549, y: 200 } });
+  await page.getByRole('slider', { name: 'Time since this version' }).click({ position: { x: 549, y: 200 } });
   await says(page, 'h2', 'One node behind');
   await page.getByRole('button', { name: 'Key key2' }).click();
   await says(page, 'h2', 'No node is behind');

@@ -26,7 +26,7 @@ test('the page of a search links to the folder of a failure, whatever its name',
   ]);
   const page = await open(`file://${folder}/try.html`);
   await says(page, 'h1', 'examples/flawed.py selfish: 1 failure in 1 run');
-  await says(page, '#outlook', /stopped at its first failure/);
+  await says(page, '#outlook', /The search stopped there/);
   await page.getByRole('link', { name: 'page.html' }).click();
   await says(page, 'h1', /lacks version/);
 });
