@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
 #include "results/verdict/failure.hpp"
 #include "runner/progress.hpp"

@@ -9,6 +9,7 @@
 #include "engine/protocol/protocols.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/workload/kinds.hpp"
 #include "results/verdict/during.hpp"

@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <span>
+#include <utility>
 
 #include "base/text.hpp"
 #include "scenario/compose/service.hpp"

@@ -13,6 +13,7 @@
 #include <sstream>
 
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "scenario/decode.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"

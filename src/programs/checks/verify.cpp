@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/unicode.hpp"
 #include "programs/checks/excusing.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"

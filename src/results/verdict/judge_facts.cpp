@@ -11,6 +11,7 @@
 #include <span>
 
 #include "base/rounded.hpp"
+#include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
