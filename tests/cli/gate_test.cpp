@@ -55,7 +55,7 @@ TEST_F(Gate, TrafficThatComesEveryHalfMinuteCounts) {
   ASSERT_EQ(check("", {"--update"}).exit_code, 0);
   const Ended ended = check("syncs");
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, ContainsRegex("bytes after load \\(bytes_after_load\\)( [^ ]+){3,4} worse"));
+  EXPECT_THAT(ended.out, ContainsRegex("bytes after load \\(bytes_after\\)( [^ ]+){3,4} worse"));
 }
 
 TEST_F(Gate, AKeptFailureFailsUntilTheDescriptionIsFixed) {

@@ -136,8 +136,9 @@ TEST_F(Membership, LimitSaysHowMuchLossOverWhichTime) {
   const Ended ended =
       command("limit", members("", ""),
               {"--until", "false_deaths == 0", "--loss", "10%,90%", "--set", "cluster.nodes=2"});
-  EXPECT_THAT(ended.out, HasSubstr("false_deaths == 0 holds up to a loss of 10%, and fails from 90% on. At "
-                                   "10% it held in 20 runs, over 200s in all"));
+  EXPECT_THAT(ended.out,
+              AllOf(HasSubstr("false_deaths == 0 holds up to a loss of 10%, and fails from 90% (measured: "),
+                    HasSubstr("At 10% it held in 20 runs, over 200s in all")));
   EXPECT_THAT(command("limit", members("", "")).err, HasSubstr("such as 'false_deaths == 0'"));
   EXPECT_THAT(command("run", server("", expect("merge <= 1s"))).err,
               HasSubstr("needs a server with \"members\""));

@@ -71,6 +71,14 @@ TEST(CheckText, APercentileOfMoreRunsIsShownOnlyIfItIsWorse) {
   EXPECT_THAT(to_text(checks, {}), AllOf(HasSubstr("p99 latency"), HasSubstr("from all of its runs")));
 }
 
+TEST(CheckText, NamesCountsAndTheSlowestCommitInPlainWords) {
+  Checks checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
+  checks.all[0].changes = {
+      {.subject = "commit_latency.max", .of = Change::Of::latency, .before = 3e6, .now = 2e6},
+      {.subject = "missing", .of = Change::Of::count, .before = 2, .now = 1}};
+  EXPECT_THAT(to_text(checks, {}), AllOf(HasSubstr("slowest commit"), HasSubstr("missing per run")));
+}
+
 TEST(CheckMarkdown, BeginsWithTheVerdict) {
   EXPECT_THAT(
       to_markdown(some_checks()),

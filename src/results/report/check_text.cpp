@@ -33,7 +33,10 @@ constexpr std::string_view kLegend =
 std::string plain_name(const Change& change) {
   const checks::Figure* const figure = checks::figure_named(change.subject);
   if (change.of == Change::Of::messages) return "messages per run";
-  if (figure == nullptr || figure->counts_findings() || change.of == Change::Of::finding) return name(change);
+  if (change.subject == "commit_latency.max") return "slowest commit";
+  if (figure == nullptr || change.of == Change::Of::finding) return name(change);
+  if (figure->counts_findings())
+    return change.of == Change::Of::count ? change.subject + " per run" : name(change);
   return fmt::format("{} ({})", figure->plain, figure->name);
 }
 
