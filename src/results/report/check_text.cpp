@@ -2,6 +2,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <tuple>
 #include <utility>
@@ -29,11 +30,26 @@ constexpr std::string_view kLegend =
     "larger than allowed. A gain in commits or latency justifies up to three times the traffic. A mean or a "
     "tail that is three times worse never passes.";
 
-/// `name` stays as it is, since CI systems know the cases of JUnit by it.
+/// The names of a metric that no check measures.
+struct MetricName {
+  std::string_view subject;
+  std::string_view name;  ///< CI systems know the cases of JUnit by it, so it never changes.
+  std::string_view plain;
+};
+
+constexpr std::array kMetricNames = {MetricName{"commit_rate", "commit rate", "commit rate"},
+                                     MetricName{"coverage", "nodes reached", "nodes reached"},
+                                     MetricName{"messages.sent", "messages a run", "messages per run"},
+                                     MetricName{"commit_latency.max", "max latency", "slowest commit"}};
+
+const MetricName* metric_name_of(const Change& change) {
+  const auto* const found = std::ranges::find(kMetricNames, change.subject, &MetricName::subject);
+  return found == kMetricNames.end() ? nullptr : found;
+}
+
 std::string plain_name(const Change& change) {
+  if (const MetricName* const names = metric_name_of(change)) return std::string(names->plain);
   const checks::Figure* const figure = checks::figure_named(change.subject);
-  if (change.of == Change::Of::messages) return "messages per run";
-  if (change.subject == "commit_latency.max") return "slowest commit";
   if (figure == nullptr || change.of == Change::Of::finding) return name(change);
   if (figure->counts_findings())
     return change.of == Change::Of::count ? change.subject + " per run" : name(change);
@@ -206,9 +222,7 @@ std::string worst_runs(const Change& change) {
 
 std::string name(const Change& change) {
   if (change.of == Change::Of::finding) return "runs with " + change.subject;
-  if (change.subject == "commit_rate") return "commit rate";
-  if (change.subject == "coverage") return "nodes reached";
-  if (change.of == Change::Of::messages) return "messages a run";
+  if (const MetricName* const names = metric_name_of(change)) return std::string(names->name);
   if (const checks::Figure* figure = checks::figure_named(change.subject); figure != nullptr)
     return std::string(figure->label.empty() ? figure->name : figure->label) +
            (change.of == Change::Of::count ? " a run" : "");
