@@ -335,8 +335,9 @@ std::vector<Checked> check(runner::Runner& runner, std::vector<Comparison>& all,
     }
   }
   std::size_t changes = 0;
-  for (const Comparison& work : all)
-    if (work.before) changes += verdict::count_changes(work.before->figures);
+  for (std::size_t i = 0; i < all.size(); ++i)
+    if (const std::optional<measure::Outcome>& outcome = outcomes[i])
+      changes += verdict::count_changes(all[i].before->figures, all[i].scenario, *outcome);
   for (std::size_t i = 0; i < all.size(); ++i)
     if (std::optional<measure::Outcome>& outcome = outcomes[i]) {
       checked[i].check = judged_check(all[i], *std::move(outcome), terms,

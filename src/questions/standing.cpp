@@ -23,7 +23,8 @@ bool may_be_worse(const verdict::Change& change) {
   return change.worse || change.unsure || falls;
 }
 
-std::vector<verdict::Change> changes_between(const report::Row& one, const report::Row& other, double error) {
+/// Returns those figures of one row that can be compared with the other row.
+verdict::Figures comparable_figures(const report::Row& one, const report::Row& other) {
   verdict::Figures before = verdict::figures_of(one.result.scenario, one.result.outcome);
   if (one.method != other.method) {
     const report::Row& older = one.method < other.method ? one : other;
@@ -32,8 +33,17 @@ std::vector<verdict::Change> changes_between(const report::Row& one, const repor
     verdict::keep_comparable(
         before, {older.method, !scenario.programs.command.empty(), kills_nodes(rules_of(scenario)), loses});
   }
+  return before;
+}
+
+double count_tests(const verdict::Figures& before, const report::Row& other) {
+  return static_cast<double>(verdict::count_changes(before, other.result.scenario, other.result.outcome));
+}
+
+std::vector<verdict::Change> changes_between(const report::Row& one, const report::Row& other, double error) {
+  const verdict::Figures before = comparable_figures(one, other);
   return changes_since(before, rules_of(one.result.scenario), other.result,
-                       error / static_cast<double>(verdict::count_changes(before)));
+                       error / count_tests(before, other));
 }
 
 /// The subject of the first change for the better: it would be worse in the other direction. Fewer
@@ -95,7 +105,7 @@ Undecided find_undecided(const report::Comparison& comparison) {
   Undecided open;
   for (const report::Row& row : comparison.rows) {
     if (!row.standing || row.standing->is == report::Standing::Is::worse) continue;
-    const auto tests = static_cast<double>(std::max<std::size_t>(row.standing->changes.size(), 1));
+    const double tests = count_tests(comparable_figures(*reference, row), row);
     const double error = error_of_row(comparison) / tests;
     const std::uint32_t made = row.result.outcome.runs;
     std::uint64_t needed = made < verdict::least_runs(error) ? verdict::least_runs(error) : 0;

@@ -354,7 +354,7 @@ TEST(Programs, ThatCannotBecomeNodesSayWhy) {
   EXPECT_THAT(unwrapped(crashed.out), HasSubstr("signal 11"));
 }
 
-// Both programs run under the same faults. A program that fails in each of 20 runs is surely worse.
+// Both programs run under the same faults. A program that fails in each of 17 runs is surely worse.
 TEST(Programs, AreHeldToOlderOnes) {
   const Folder folder;
   const std::string good = "python3 " + kExamples + "durable.py";
@@ -364,7 +364,7 @@ TEST(Programs, AreHeldToOlderOnes) {
       folder.write("quick.toml",
                    "extends = \"it.toml\"\ncluster.nodes = 2\n[publish]\nversions = 5\ninterval = "
                    "\"1ms\"\ndeadline = \"300ms\"\n");
-  const Ended ended = Process({"check", quick, "--against", good, "--repeat", "20"}).wait();
+  const Ended ended = Process({"check", quick, "--against", good, "--repeat", "17"}).wait();
   EXPECT_EQ(ended.exit_code, 1) << ended.out << ended.err;
   EXPECT_THAT(Process({"check", file}).wait().err,
               HasSubstr("baseline.json: no such file; --update writes it"));

@@ -87,7 +87,7 @@ TEST(Change, AsManyAreCountedAsAreJudged) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
   const measure::Outcome outcome = runs();
   const Figures before = figures_of(scenario, outcome);
-  EXPECT_EQ(count_changes(before), changes(before, scenario, outcome, kAlarm).size());
+  EXPECT_EQ(count_changes(before, scenario, outcome), changes(before, scenario, outcome, kAlarm).size());
 }
 
 TEST(Change, LossesAreFoundAndTheirAbsenceIsNoRegression) {
@@ -282,7 +282,8 @@ TEST(Change, FewerAcknowledgedVersionsAreWorse) {
     std::vector<std::string> all;
     const Figures figures = figures_of(scenario, acknowledging(before));
     const std::vector<Change> found = changes(figures, scenario, acknowledging(now), kAlarm);
-    EXPECT_EQ(count_changes(figures), found.size() + 1) << "all findings share one more part";
+    EXPECT_EQ(count_changes(figures, scenario, acknowledging(now)), found.size() + 1)
+        << "all findings share one more part";
     for (const Change& change : found)
       if (change.worse) all.push_back(change.subject);
     return all;

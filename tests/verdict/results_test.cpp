@@ -63,6 +63,29 @@ TEST(AllResults, EachFigureInTheTableOfChecksCanGetWorse) {
     }
 }
 
+// Otherwise each new check of a release would raise the number of runs that `check` needs.
+TEST(AllResults, ACheckThatAlwaysHoldsTakesNoPartOfTheError) {
+  const scenario::Scenario scenario = expecting({"crashes == 0"});
+  const auto with_crashes_in = [&](std::uint32_t runs) {
+    measure::Outcome all;
+    for (std::uint32_t run = 0; run < 20; ++run) {
+      measure::Outcome one = outcome_of(10, 0);
+      one.programs.emplace().measure("crashes").add(run < runs ? 1 : 0);
+      one.facts = facts_of(scenario, one);
+      run == 0 ? void(all = one) : measure::merge(all, std::move(one));
+    }
+    return all;
+  };
+  const auto count = [&](std::uint32_t before, std::uint32_t now) {
+    return count_changes(figures_of(scenario, with_crashes_in(before)), scenario, with_crashes_in(now));
+  };
+  const measure::Outcome quiet = fifty_runs(measuring("crashes", 0));
+  const std::size_t without_the_check = count_changes(figures_of(expecting({}), quiet), expecting({}), quiet);
+  EXPECT_EQ(count(0, 0), without_the_check);
+  EXPECT_EQ(count(0, 1), without_the_check + 1);
+  EXPECT_EQ(count(1, 0), without_the_check + 1);
+}
+
 TEST(AllResults, ANewWarningIsWorse_UnlessAFixHasUncoveredIt) {
   EXPECT_EQ(not_passing(measuring("crashes", 0), warning_of("slow")), (Subjects{{"slow", Verdict::fail}}));
   EXPECT_EQ(not_passing(warning_of("slow"), warning_of("slow")), Subjects());

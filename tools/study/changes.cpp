@@ -123,8 +123,8 @@ std::vector<std::string> worse(const scenario::Scenario& before, const measure::
                                const scenario::Scenario& now, const measure::Outcome& today, double error) {
   const verdict::Figures figures = verdict::figures_of(before, then);
   std::vector<std::string> all;
-  for (const verdict::Change& change :
-       verdict::changes(figures, now, today, error / static_cast<double>(verdict::count_changes(figures))))
+  for (const verdict::Change& change : verdict::changes(
+           figures, now, today, error / static_cast<double>(verdict::count_changes(figures, now, today))))
     if (change.worse) all.push_back(change.subject);
   return all;
 }

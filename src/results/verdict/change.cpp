@@ -5,6 +5,7 @@
 #include <functional>
 #include <iterator>
 #include <numeric>
+#include <set>
 #include <utility>
 
 #include "base/check.hpp"
@@ -176,6 +177,19 @@ bool same_expectation(const std::string& one, const std::string& other) {
 }
 
 std::uint64_t least_runs(double error) { return Differences::least_count(error); }
+
+std::size_t count_changes(const Figures& before, const scenario::Scenario& scenario,
+                          const measure::Outcome& now) {
+  std::set<std::string> always_hold;
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
+    const scenario::Expectation& expectation = scenario.expectations[i];
+    if (expectation.condition.figure == nullptr || !held(before, scenario, i)) continue;
+    if (const auto row = runs_that_hold(scenario, i, now, Verdict::pass);
+        row && std::ranges::count(*row, 0U) == 0)
+      always_hold.insert(text_of(expectation.that, expectation.during));
+  }
+  return count_compared(before) - always_hold.size();
+}
 
 std::vector<Change> changes(const Figures& before, const scenario::Scenario& scenario,
                             const measure::Outcome& now, double error, bool judge_messages) {

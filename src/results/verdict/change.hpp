@@ -125,8 +125,10 @@ bool same_expectation(const std::string& one, const std::string& other);
 /// The least number of runs that can show any change.
 std::uint64_t least_runs(double error);
 
-/// Among how many comparisons with these figures the error must be split. All findings share one part.
-std::size_t count_changes(const Figures& before);
+/// Among how many comparisons the error must be split. All findings share one part. A check that holds in
+/// every run of both sides cannot raise an alarm, so it gets none (Tarone's correction).
+std::size_t count_changes(const Figures& before, const scenario::Scenario& scenario,
+                          const measure::Outcome& now);
 
 /// Compares an outcome with `before`. If nothing changed, each comparison is `worse` with probability at most
 /// `error`, and `unsure` with at most 100 times that, unless it is outsized. Set `judge_messages` to false if

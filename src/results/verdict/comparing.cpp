@@ -274,7 +274,7 @@ class Comparing {
 
 }  // namespace
 
-std::size_t count_changes(const Figures& before) {
+std::size_t count_compared(const Figures& before) {
   std::size_t count = before.pace.size() + before.within.size() + before.facts.size();
   for (const checks::Figure* figure : checks::figures())
     if (has_own_error(*figure) && before.named.contains(std::string(figure->name))) ++count;
