@@ -271,6 +271,9 @@ struct Programs {
   /// none.
   std::string filter_error = {};
 
+  /// When Hearsay ended all faults for good, in the first run. Stores do not keep it.
+  Tick healed = kNever;
+
   /// So many nodes have crashed that no cluster was left to judge. Stores do not keep it.
   bool has_fallen = false;
 

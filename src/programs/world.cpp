@@ -196,6 +196,7 @@ void World::count_exposed_traffic() {
 }
 
 void World::heal() {
+  found_.healed = std::min(found_.healed, now());
   count_exposed_traffic();
   generator_.stop();
   note_done();

@@ -83,13 +83,14 @@ std::string not_sure_yet(const Comparison& work, const std::vector<verdict::Chan
     runs = std::max(runs, change.runs);
   }
   if (names.empty() && work.runs >= least) return "";
-  if (names.empty())
-    return fmt::format("{} cannot show a change; give --repeat {} or more, or leave it out",
-                       shown_count(work.runs, "run"), least);
   const std::string what =
-      fmt::format("not statistically significant yet, but possibly worse: {}", fmt::join(names, ", "));
+      names.empty()
+          ? shown_count(work.runs, "run") + " cannot show a change"
+          : fmt::format("not statistically significant yet, but possibly worse: {}", fmt::join(names, ", "));
   const std::size_t there = work.before->figures.runs();
-  if (runs <= there || work.against) return fmt::format("{}; --repeat {} would show it", what, runs);
+  if (runs <= there || work.against)
+    return names.empty() ? fmt::format("{}; give --repeat {} or more, or leave it out", what, runs)
+                         : fmt::format("{}; --repeat {} would show it", what, runs);
   return fmt::format(
       "{}; this needs about {} runs, and the baseline has {}: go back to before the change, and measure with "
       "--update --repeat {}",

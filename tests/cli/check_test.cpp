@@ -233,6 +233,8 @@ TEST_F(Check, AFewRunsCannotPass) {
   const Ended ended = check({});
   EXPECT_EQ(ended.exit_code, 2);
   EXPECT_THAT(ended.out, HasSubstr("2 runs cannot show a change"));
+  EXPECT_THAT(ended.out, ::testing::ContainsRegex("--update[ \n]+--repeat"))
+      << "the baseline limits the runs";
 }
 
 /// Three versions a run. 86 % of them commit. If half of the messages are lost, only 19 % commit.

@@ -354,6 +354,12 @@ TEST(Programs, ThatCannotBecomeNodesSayWhy) {
   EXPECT_THAT(unwrapped(crashed.out), HasSubstr("signal 11"));
 }
 
+TEST(Programs, SayWhenTheRecoveryPeriodEndsAFault) {
+  const Ended ended = run_program(HEARSAY_EXAMPLE_NODE,
+                                  "[[fault]]\nkind = \"drop\"\nprobability = \"10%\"\nfor = \"100s\"\n");
+  EXPECT_THAT(unwrapped(ended.out), HasSubstr("It ended early, at 2."));
+}
+
 // Both programs run under the same faults. A program that fails in each of 17 runs is surely worse.
 TEST(Programs, AreHeldToOlderOnes) {
   const Folder folder;

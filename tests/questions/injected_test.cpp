@@ -77,6 +77,8 @@ TEST(Injected, AFaultThatOutlastsTheRunSaysSo) {
   EXPECT_THAT(text_of("ramp = { from = '0%', to = '80%', over = '10m' }"), HasSubstr("before the ramp did."));
   EXPECT_THAT(text_of("probability = '1%', for = '10m'"), HasSubstr("before the fault did."));
   EXPECT_THAT(text_of("probability = '1%', for = '1s'"), ::testing::Not(HasSubstr("The run ended")));
+  EXPECT_THAT(text_of("ramp = { from = '0%', to = '80%', over = '10m' }, for = '1s'"),
+              ::testing::Not(HasSubstr("The run ended")));
 }
 
 TEST(Injected, ARandomVictimIsNamedInTheFaultAndInTheVersionsThatMissedIt) {

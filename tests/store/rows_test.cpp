@@ -101,7 +101,7 @@ auto parts(const std::optional<measure::Served>& served) {
 auto parts(const std::optional<measure::Programs>& programs) {
   const auto& [findings, figures, unanswered, busy, repeats, lacking, cut_short, work, service_messages,
                precision, maelstrom, unjudged, inapplicable, traffic, builds, phrases, stack, filter_error,
-               has_fallen, effort, waits, upheld, refuted, concluded, sometimes, journal, bounds] =
+               healed, has_fallen, effort, waits, upheld, refuted, concluded, sometimes, journal, bounds] =
       programs.value_or(measure::Programs{});
   static_cast<void>(std::tie(unjudged, traffic, sometimes, journal));
   const auto& [operations, answered, messages, stable, stale, lost, median, p95, p99, max] = maelstrom;

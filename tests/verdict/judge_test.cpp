@@ -376,5 +376,18 @@ TEST(Judge, ATimeThatWasInterruptedIsOnlyALowerBound) {
   EXPECT_EQ(judge_one("detection <= 1s", outcome).why, "it is 3s");
 }
 
+TEST(Judge, TheLeastOfSeveralInterruptedTimesIsALowerBoundToo) {
+  const scenario::Scenario scenario = expecting({"detection >= 1s"});
+  const auto interrupted_after = [&](Duration time) {
+    Outcome run = outcome_of(1, 0);
+    run.programs.emplace().measure("detection").censor(time);
+    run.facts = facts_of(scenario, run);
+    return run;
+  };
+  Outcome outcome = interrupted_after(5 * kSecond);
+  measure::merge(outcome, interrupted_after(2 * kSecond));
+  EXPECT_THAT(judge(scenario, outcome).expectations.at(0).why, ::testing::StartsWith("it is more than 2s"));
+}
+
 }  // namespace
 }  // namespace hearsay::verdict

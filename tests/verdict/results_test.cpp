@@ -121,6 +121,35 @@ TEST(AllResults, AFewVerySlowCommitsAreNoPass) {
             (Subjects{{"commit_latency.max", Verdict::inconclusive}}));
 }
 
+TEST(AllResults, ASignatureIsShownForTheSameRunsOfALongerBaseline) {
+  const auto in_first_run = [](std::uint32_t run, measure::Programs& found) {
+    if (run == 0) warning_of("slow")(run, found);
+  };
+  measure::Outcome now = outcome_of(10, 0);
+  in_first_run(0, now.programs.emplace());
+  const std::vector<Change> all =
+      changes(figures_of(expecting({}), fifty_runs(in_first_run)), expecting({}), now, 1e-5);
+  const auto found = std::ranges::find(all, "slow", &Change::subject);
+  ASSERT_NE(found, all.end());
+  EXPECT_EQ(found->before, 1);
+  EXPECT_EQ(found->now, 1);
+}
+
+TEST(AllResults, WithoutAnyCommitTheSlowestOneIsLost) {
+  const measure::Outcome good = fifty_runs(measuring("crashes", 0));
+  measure::Outcome bad = good;
+  for (measure::VersionRecord& version : bad.versions) version = lost(version.run);
+  const auto of_ten_versions = [](const measure::Outcome& before, const measure::Outcome& now) {
+    scenario::Scenario scenario = expecting({});
+    scenario.publish.versions = 10;
+    const std::vector<Change> all = changes(figures_of(scenario, before), scenario, now, 1e-5);
+    const auto found = std::ranges::find(all, "commit_latency.max", &Change::subject);
+    return found == all.end() ? std::pair(0.0, 0.0) : std::pair(found->before, found->now);
+  };
+  EXPECT_EQ(of_ten_versions(good, bad), (std::pair<double, double>(kSecond, static_cast<double>(kNever))));
+  EXPECT_EQ(of_ten_versions(bad, good), (std::pair<double, double>(static_cast<double>(kNever), kSecond)));
+}
+
 TEST(AllResults, WhatAnOldBaselineLacksIsNamed_AndIsNoAlarm) {
   Figures old = figures_of(expecting({}), fifty_runs(measuring("crashes", 0)));
   old.findings.reset();

@@ -74,16 +74,19 @@ std::string hits_in_words(const Evidence& fault, std::uint32_t runs) {
   return fmt::format("It hit {} of {} ({}).", fault.hit, shown_count(fault.eligible, "message"), share);
 }
 
-/// The description tells the whole course of a fault. This says if the only run did not last that long.
+/// The description tells the whole course of a fault. This says if the only run has cut it short.
 std::string early_end(const Evidence& fault, const Result& result) {
   const auto rule = std::ranges::find(result.scenario.faults, fault.name, &scenario::Fault::name);
   if (rule == result.scenario.faults.end() || !fault.opened || fault.off || result.outcome.runs > 1 ||
       rule->when)
     return "";
-  const Duration left = result.outcome.duration - rule->window.at;
-  const bool cuts_ramp = rule->ramp && rule->ramp->over > left;
+  const Tick healed = result.outcome.programs ? result.outcome.programs->healed : kNever;
+  const Duration left = std::min(healed, result.outcome.duration) - rule->window.at;
+  const bool cuts_ramp = rule->ramp && std::min(rule->ramp->over, rule->window.length) > left;
   const bool cuts_window = fault.instants == 0 && rule->window.length != kNever && rule->window.length > left;
   if (!cuts_ramp && !cuts_window) return "";
+  if (healed != kNever)
+    return fmt::format(" It ended early, at {}, when the recovery period began.", rounded_duration(healed));
   return fmt::format(" The run ended at {}, before the {} did.", rounded_duration(result.outcome.duration),
                      cuts_ramp ? "ramp" : "fault");
 }

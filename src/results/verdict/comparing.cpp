@@ -131,8 +131,10 @@ class Comparing {
 
   void finding(const std::string& signature, const Pairs& pairs) {
     const auto share_in = [&](const Figures& side) {
-      return side.findings && side.findings->contains(signature) ? mean_of_runs(side.findings->at(signature))
-                                                                 : 0;
+      if (!side.findings || !side.findings->contains(signature)) return 0.0;
+      Row compared = side.findings->at(signature);
+      compared.resize(runs_);
+      return mean_of_runs(compared);
     };
     const Differences differences = add(
         {.subject = signature, .of = Change::Of::finding, .before = share_in(before_), .now = share_in(now_)},
@@ -148,8 +150,12 @@ class Comparing {
   void slowest_commit(const Pairs& pairs) {
     amount({.subject = "commit_latency.max", .of = Change::Of::latency}, Unit::time, pairs, kSeveralTimes,
            false);
-    all_.back().before = static_cast<double>(std::ranges::max(pairs.before));
-    all_.back().now = static_cast<double>(std::ranges::max(pairs.now));
+    const auto slowest = [](const Figures& side, const Row& row) {
+      return sum_of_runs(side.committed) > 0 ? static_cast<double>(std::ranges::max(row))
+                                             : static_cast<double>(kNever);
+    };
+    all_.back().before = slowest(before_, pairs.before);
+    all_.back().now = slowest(now_, pairs.now);
     // A version that was lost before may now arrive late.
     if (mean_of_runs(now_.committed) <= mean_of_runs(before_.committed) &&
         has_outsized_tail(Unit::time, pairs.before, pairs.now, kSeveralTimes))

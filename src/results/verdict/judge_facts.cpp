@@ -151,9 +151,12 @@ std::vector<Fact> by_run(const Scenario& scenario, std::size_t expectation, cons
 
 /// Whether the worst value is a time whose measurement was interrupted, so that the true one is longer.
 bool is_censored(const Condition& condition, const Worst& worst, const Outcome& outcome) {
-  if (condition.figure == nullptr || !outcome.programs) return false;
-  const std::optional<measure::Tally> tally = outcome.programs->tally_of(condition.figure->name);
-  return tally && tally->censored > 0 && static_cast<double>(tally->greatest_censored) == worst.fact.seen;
+  if (condition.figure == nullptr || !outcome.programs || worst.run >= outcome.programs->figures.size())
+    return false;
+  const measure::Tallies& tallies = outcome.programs->figures[worst.run];
+  const auto tally = tallies.find(condition.figure->name);
+  return tally != tallies.end() && tally->second.censored > 0 &&
+         static_cast<double>(tally->second.greatest_censored) == worst.fact.seen;
 }
 
 std::string seen(const Condition& condition, const Worst& worst, const Outcome& outcome) {
