@@ -227,8 +227,9 @@ TEST_F(RunCommand, RunsThatAreAskedForAreAllThatThereAre) {
   EXPECT_THAT(ended.err, HasSubstr("needs about "));
 }
 
+// No message arrives, so a version is open at whichever moment the timeout comes.
 TEST_F(RunCommand, ATimeoutEndsItWithPartialResults) {
-  const Ended ended = run(endless(), {"--timeout", "200ms", "--json", "-"});
+  const Ended ended = run(endless(), {"--loss", "100%", "--timeout", "1s", "--json", "-"});
   EXPECT_EQ(ended.exit_code, 2);
   const Json json = Json::parse(ended.out);
   EXPECT_EQ(json["interrupted"], true);
