@@ -360,6 +360,13 @@ TEST(Programs, SayWhenTheRecoveryPeriodEndsAFault) {
   EXPECT_THAT(unwrapped(ended.out), HasSubstr("It ended early, at 2."));
 }
 
+TEST(Programs, DoNotBlameTheRecoveryPeriodForAFaultThatSettleEnded) {
+  const Ended ended = run_program(HEARSAY_EXAMPLE_NODE,
+                                  "[[fault]]\nkind = \"drop\"\nprobability = \"10%\"\nfor = \"100s\"\n"
+                                  "[[fault]]\nkind = \"settle\"\nat = \"400ms\"\n");
+  EXPECT_THAT(unwrapped(ended.out), AllOf(HasSubstr("It hit"), Not(HasSubstr("ended early"))));
+}
+
 // Both programs run under the same faults. A program that fails in each of 17 runs is surely worse.
 TEST(Programs, AreHeldToOlderOnes) {
   const Folder folder;

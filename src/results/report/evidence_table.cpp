@@ -80,6 +80,10 @@ std::string early_end(const Evidence& fault, const Result& result) {
   if (rule == result.scenario.faults.end() || !fault.opened || fault.off || result.outcome.runs > 1 ||
       rule->when)
     return "";
+  const auto ends_its_round = [&](const scenario::Fault& step) {
+    return step.effect == scenario::Effect::settles && step.window.at > rule->window.at;
+  };
+  if (std::ranges::any_of(result.scenario.faults, ends_its_round)) return "";
   const Tick healed = result.outcome.programs ? result.outcome.programs->healed : kNever;
   const Duration left = std::min(healed, result.outcome.duration) - rule->window.at;
   const bool cuts_ramp = rule->ramp && std::min(rule->ramp->over, rule->window.length) > left;
