@@ -34,8 +34,8 @@ int exit_code_of(verdict::Verdict verdict) {
   return verdict == verdict::Verdict::fail ? kFailed : kInconclusive;
 }
 
-int exit_code_of(const verdict::Judgement& judgement) {
-  return judgement.bugs.empty() ? exit_code_of(judgement.verdict) : kBug;
+int exit_code_of(const report::Conclusion& conclusion) {
+  return conclusion.has_bug ? kBug : exit_code_of(conclusion.verdict.value_or(verdict::Verdict::pass));
 }
 
 Failure failure() {

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "results/report/conclusion.hpp"
 #include "results/verdict/verdict.hpp"
 
 namespace hearsay::cli {
@@ -23,8 +24,8 @@ int worse(int one, int other);
 
 int exit_code_of(verdict::Verdict verdict);
 
-/// The exit code of a result: kBug if it shows a bug, else that of its verdict.
-int exit_code_of(const verdict::Judgement& judgement);
+/// Returns kBug if a result shows a bug in Hearsay, else the code of the verdict. No verdict is a pass.
+int exit_code_of(const report::Conclusion& conclusion);
 
 /// An exception, as exit code and message.
 struct Failure {

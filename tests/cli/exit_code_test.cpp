@@ -23,10 +23,7 @@ TEST(ExitCode, TheWorseOfTwoIsTheOneThatRanksHigher) {
 }
 
 int exit_code_of_a(verdict::Verdict verdict, const std::vector<std::string>& bugs = {}) {
-  verdict::Judgement judgement;
-  judgement.verdict = verdict;
-  judgement.bugs = bugs;
-  return exit_code_of(judgement);
+  return exit_code_of(report::Conclusion{.verdict = verdict, .has_bug = !bugs.empty()});
 }
 
 TEST(ExitCode, OfAResultIsItsVerdictUnlessItShowsABug) {

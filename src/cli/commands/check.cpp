@@ -31,6 +31,7 @@
 #include "questions/check.hpp"
 #include "results/baseline/baseline.hpp"
 #include "results/report/layout.hpp"
+#include "results/report/notes_text.hpp"
 #include "results/report/test_suite.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
@@ -148,8 +149,6 @@ int judge(std::vector<Comparison>& all, const CheckOptions& options) {
     if (std::optional<report::Check>& check = checked[i].check) {
       check->result.command = command_of(options);
       check->show = command_to_show(all[i], options);
-      exit_code =
-          worse(exit_code, check->result.judgement.bugs.empty() ? exit_code_of(check->verdict) : kBug);
       checks.all.push_back(*std::move(check));
       continue;
     }
@@ -157,6 +156,8 @@ int judge(std::vector<Comparison>& all, const CheckOptions& options) {
     checks.missing.push_back({all[i].scenario, command_of(options), failed.why});
     exit_code = worse(exit_code, failed.exit_code);
   }
+  const report::Conclusion conclusion = report::conclude(checks);
+  exit_code = worse(exit_code, exit_code_of(conclusion));
   options.outputs.say(annotations_of(report::test_suites(checks)));
   const report::TextStyle style = options.outputs.style();
   std::string told = report::to_text(checks, style);
@@ -164,9 +165,7 @@ int judge(std::vector<Comparison>& all, const CheckOptions& options) {
     told += report::next_step("Reproduce", command_of(options), style);
   if (exit_code == kFailed && options.against.empty())
     told += report::next_step("Accept", command_of(options) + " --update", style);
-  options.outputs.say(told +
-                      report::line_of_counts(report::counts_in_words(checks), stopwatch.passed(), style) +
-                      report::line_of_verdict(report::verdict_on(checks), style));
+  options.outputs.say(told + report::text_of_end(conclusion, stopwatch.passed(), style));
   const auto text = [&](std::size_t format) { return report::check_formats()[format].write(checks); };
   return worse(exit_code, options.outputs.write(text));
 }

@@ -14,6 +14,7 @@
 #include "cli/print.hpp"
 #include "questions/standing.hpp"
 #include "results/report/layout.hpp"
+#include "results/report/notes_text.hpp"
 #include "results/report/test_suite.hpp"
 #include "results/verdict/verdict.hpp"
 
@@ -49,13 +50,6 @@ int tell_bugs(const report::Comparison& comparison) {
     }
   }
   return exit_code;
-}
-
-verdict::Verdict verdict_of_gate(const report::Comparison& comparison, bool may_be_worse) {
-  verdict::Verdict worst =
-      may_be_worse || !comparison.missing.empty() ? verdict::Verdict::inconclusive : verdict::Verdict::pass;
-  for (const report::Row& row : comparison.rows) worst = std::min(worst, report::verdict_on(row));
-  return worst;
 }
 
 }  // namespace
@@ -130,23 +124,22 @@ int conclude(report::Comparison comparison, std::optional<std::size_t> reference
       open.runs == 0
           ? open.obstacle
           : fmt::format("too few runs to tell better from worse: give --repeat {} or more", open.runs);
+  comparison.may_be_worse = open.may_be_worse;
+  comparison.has_gate = options.gate;
+  const report::Conclusion conclusion = report::conclude(comparison);
   const report::TextStyle style = options.outputs.style();
   options.outputs.say(report::to_text(comparison, style));
   const auto text = [&](std::size_t format) {
     return report::comparison_formats()[format].write(comparison);
   };
   const int exit_code = worse(tell_bugs(comparison), options.outputs.write(text));
-  const std::string counts = report::line_of_counts(report::counts_in_words(comparison), spent, style);
-  if (!options.gate) {
-    options.outputs.say(counts);
-    return exit_code;
+  if (options.gate) {
+    for (const std::string& line : report::gate_failures(comparison)) options.outputs.say_line(line);
+    options.outputs.say(annotations_of(report::test_suites(comparison)));
+    options.outputs.say(report::commands_for_worst_runs(comparison, style));
   }
-  for (const std::string& line : report::gate_failures(comparison)) options.outputs.say_line(line);
-  options.outputs.say(annotations_of(report::test_suites(comparison)));
-  const verdict::Verdict gate = verdict_of_gate(comparison, open.may_be_worse);
-  options.outputs.say(report::commands_for_worst_runs(comparison, style) + counts +
-                      report::line_of_verdict(gate, style));
-  return worse(exit_code, exit_code_of(gate));
+  options.outputs.say(report::text_of_end(conclusion, spent, style));
+  return worse(exit_code, exit_code_of(conclusion));
 }
 
 }  // namespace hearsay::cli

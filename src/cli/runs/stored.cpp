@@ -114,7 +114,7 @@ int show(store::Store& store, const std::vector<Variant>& rows, std::size_t refe
   if (finished.size() == rows.size()) return exit_code;
   options.outputs.say(fmt::format("{} of {} rows are finished; to continue: {}\n", finished.size(),
                                   rows.size(), command_from_here(store.plan())));
-  return options.gate ? worse(exit_code, kInconclusive) : exit_code;
+  return exit_code;
 }
 
 int show_store(const std::string& path, const RowOptions& options, const std::string& program) {

@@ -18,6 +18,7 @@
 #include "cli/runs/suite_evidence.hpp"
 #include "programs/checks/judge.hpp"
 #include "results/report/layout.hpp"
+#include "results/report/notes_text.hpp"
 #include "results/report/report.hpp"
 #include "results/report/test_suite.hpp"
 #include "results/verdict/verdict.hpp"
@@ -78,9 +79,10 @@ class Suite {
     bool ended = false;
     for (const scenario::Scenario& scenario : scenarios_) {
       ended ? leave_out(scenario, "") : run_guarded(scenario);
-      ended |= runner::interrupted() || (options_.fail_fast && exit_code_ != kPass);
+      ended |= runner::interrupted() || (options_.fail_fast && !to_repeat_.empty());
     }
-    if (runner::interrupted()) exit_code_ = kInterrupted;
+    const report::Conclusion conclusion = report::conclude(all_);
+    exit_code_ = runner::interrupted() ? kInterrupted : worse(exit_code_, exit_code_of(conclusion));
     if (all_.several || (options_.quiet && !all_.results.empty()))
       options_.outputs.say("\n" +
                            report::summary_table(all_.results, options_.outputs.style(), all_.missing));
@@ -92,22 +94,16 @@ class Suite {
     };
     exit_code_ = worse(exit_code_, options_.outputs.write(text));
     options_.outputs.say(annotations_of(report::test_suites(all_)));
-    tell_end();
+    tell_end(conclusion);
     return exit_code_;
   }
 
  private:
-  void tell_end() const {
+  void tell_end(const report::Conclusion& conclusion) const {
     const report::TextStyle style = options_.outputs.style();
     std::string text = '\n' + evidence_.next_steps();
     for (const std::string& command : to_repeat_) text += report::next_step("Reproduce", command, style);
-    verdict::Verdict worst = all_.missing.empty() ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
-    for (const report::Result& result : all_.results) worst = std::min(worst, result.judgement.verdict);
-    if (!all_.results.empty())
-      text += report::line_of_counts(all_.several ? report::counts_in_words(all_)
-                                                  : report::counts_in_words(all_.results.front()),
-                                     stopwatch_.passed(), style) +
-              report::line_of_verdict(worst, style);
+    if (!all_.results.empty()) text += report::text_of_end(conclusion, stopwatch_.passed(), style);
     options_.outputs.say(text);
   }
 
@@ -119,7 +115,8 @@ class Suite {
       complain(fmt::format("{}: {}\n", scenario.file, thrown.why));
       leave_out(scenario, thrown.why);
       evidence_.add_error(scenario, thrown.why);
-      end(scenario, thrown.exit_code);
+      exit_code_ = worse(exit_code_, thrown.exit_code);
+      if (thrown.exit_code != kInterrupted) to_repeat_.push_back(all_.missing.back().command);
     }
   }
 
@@ -138,7 +135,7 @@ class Suite {
       if (const auto& found = all_.results.back().outcome.programs;
           found && scenario.programs.server && !checks::mistakes_in(*found).empty())
         all_.results.back().program = programs_in_words(scenario);
-      conclude(all_.results.back());
+      judge_and_print(all_.results.back());
       evidence_.add(all_.results.size() - 1, all_.results.back());
     }
     if (merged.thrown) std::rethrow_exception(merged.thrown);
@@ -184,7 +181,7 @@ class Suite {
     return merged;
   }
 
-  void conclude(report::Result& result) {
+  void judge_and_print(report::Result& result) {
     result.judgement = verdict::judge(result.scenario, result.outcome, std::max<std::size_t>(rates_, 1));
     if (result.outcome.runs == 1) result.spread = median_spread(result.outcome, spreading_);
     const report::TextStyle style = options_.outputs.style();
@@ -196,17 +193,11 @@ class Suite {
                            report::line_of_counts(report::counts_in_words(result), result.spent, style) +
                            report::line_of_verdict(result.judgement.verdict, style));
     const bool stopped = runner::interrupted() && result.outcome.interrupted;
-    end(result.scenario, stopped ? kInterrupted : exit_code_of(result.judgement));
+    if (!stopped && result.judgement.verdict != verdict::Verdict::pass) to_repeat_.push_back(result.command);
   }
 
   void leave_out(const scenario::Scenario& scenario, const std::string& why) {
     all_.missing.push_back({scenario, command_to_repeat(scenario, options_), why});
-  }
-
-  void end(const scenario::Scenario& scenario, int exit_code) {
-    exit_code_ = worse(exit_code_, exit_code);
-    if (exit_code != kPass && exit_code != kInterrupted)
-      to_repeat_.push_back(command_to_repeat(scenario, options_));
   }
 
   const std::vector<scenario::Scenario>& scenarios_;

@@ -43,8 +43,7 @@ std::string worst_runs(const verdict::Change& change);
 /// Returns the change whose worst run says most. It is null if nothing is worse, or may be so.
 const verdict::Change* most_telling(const std::vector<verdict::Change>& changes);
 
-/// Returns the worst verdict. A scenario without a result is inconclusive.
-verdict::Verdict verdict_on(const Checks& checks);
+Conclusion conclude(const Checks& checks);
 
 /// Returns "1 of 3 scenarios regressed".
 std::string counts_in_words(const Checks& checks);

@@ -241,12 +241,6 @@ std::string change_text(const Change& change) {
                      shown_value(change, change.now));
 }
 
-Verdict verdict_on(const Checks& checks) {
-  Verdict worst = checks.missing.empty() ? Verdict::pass : Verdict::inconclusive;
-  for (const Check& check : checks.all) worst = std::min(worst, check.verdict);
-  return worst;
-}
-
 std::string counts_in_words(const Checks& checks) {
   std::string text =
       fmt::format("{} of {} regressed", std::ranges::count(checks.all, Verdict::fail, &Check::verdict),
@@ -277,7 +271,8 @@ std::string to_text(const Checks& checks, const TextStyle& style) {
 
 std::string to_markdown(const Checks& checks) {
   std::string text =
-      fmt::format("**verdict: {}**. {}.\n", verdict::to_string(verdict_on(checks)), counts_in_words(checks));
+      fmt::format("**verdict: {}**. {}.\n", verdict::to_string(conclude(checks).verdict.value()),
+                  counts_in_words(checks));
   for (const Check& check : checks.all) {
     text += fmt::format("\n### {} {}\n", mark_of(check), markdown_text(headline_of(check)));
     if (const std::vector<Change> changes = shown_changes(check, {}); !changes.empty())

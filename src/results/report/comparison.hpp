@@ -45,8 +45,12 @@ struct Comparison {
   /// How often the command might have judged the rows and stopped. These looks share the chance of a false
   /// alarm.
   std::size_t looks = 1;
-  std::string advice = {};  ///< What would decide the undecided rows. It is empty if there is no need.
+  std::string advice = {};    ///< What would decide the undecided rows. It is empty if there is no need.
+  bool may_be_worse = false;  ///< Some row is too doubtful to pass a gate.
+  bool has_gate = false;
 };
+
+Conclusion conclude(const Comparison& comparison);
 
 LossLegend loss_legend(const Comparison& comparison);
 

@@ -11,6 +11,7 @@
 
 #include "base/parameter.hpp"
 #include "measure/outcome.hpp"
+#include "results/report/conclusion.hpp"
 #include "results/verdict/verdict.hpp"
 #include "scenario/scenario.hpp"
 
@@ -33,6 +34,7 @@ struct Missing {
   scenario::Scenario scenario = {};
   std::string command = {};  ///< the command that runs it
   std::string why = {};      ///< why there is no result; empty: an earlier failure or interruption came first
+  std::string name = {};     ///< The name of its row in a comparison.
 };
 
 /// The results of all scenarios of a command.
@@ -41,6 +43,14 @@ struct Results {
   std::vector<Missing> missing = {};
   bool several = false;  ///< more than one scenario was asked for
 };
+
+/// The topic of the warning that a built-in protocol may differ from the real program.
+inline constexpr const char* kTopicOfModel = "model";
+
+/// Returns all that a reader must know of a result, in the order of the terminal.
+Notes notes_of(const Result& result);
+
+Conclusion conclude(const Results& results);
 
 /// A format in which `--NAME FILE` writes a `Subject`.
 template <typename Subject>

@@ -4,9 +4,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <functional>
 #include <set>
 
-#include "base/check.hpp"
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
@@ -17,10 +17,9 @@
 #include "programs/history/json_log.hpp"
 #include "results/report/characters.hpp"
 #include "results/report/layout.hpp"
+#include "results/report/notes_text.hpp"
 #include "results/report/report.hpp"
 #include "results/report/result_tables.hpp"
-#include "results/verdict/caveats.hpp"
-#include "results/verdict/unchecked.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -76,32 +75,6 @@ std::string first_crash(const Outcome& outcome) {
   return failures.empty() ? "" : end_of_log(failures.front());
 }
 
-/// Returns the first warning of each kind, and then each bound that no run has judged.
-std::string warnings(const Outcome& outcome, const TextStyle& style) {
-  if (!outcome.programs) return "";
-  std::string text;
-  std::set<std::string> kinds;
-  for (const measure::Finding& warning : outcome.programs->findings_of(checks::kWarning)) {
-    if (!kinds.insert(warning.flaw.kind).second) continue;
-    const std::string seed =
-        outcome.runs > 1 ? fmt::format("with seed {}: ", outcome.seed + warning.run) : "";
-    text += marked_line(Verdict::inconclusive, "!", seed + printable(warning.text), style);
-  }
-  for (const auto& [bound, why] : outcome.programs->bounds)
-    if (!why.empty())
-      text +=
-          marked_line(Verdict::pass, "–", printable(fmt::format("not checked: {}: {}", bound, why)), style);
-  return text;
-}
-
-std::string caveats(const scenario::Scenario& scenario, const TextStyle& style) {
-  std::vector<std::string> all = verdict::caveats_of(scenario);
-  if (std::string note = verdict::unchecked(scenario).text(); !note.empty()) all.push_back(std::move(note));
-  std::string text;
-  for (const std::string& caveat : all) text += marked_line(Verdict::inconclusive, "!", caveat, style);
-  return text;
-}
-
 /// An expectation that only counts findings needs no value while it holds.
 bool is_plain_pass(const Result& result, std::size_t index) {
   const verdict::Judged& judged = result.judgement.expectations[index];
@@ -149,18 +122,10 @@ std::string expectations(const Result& result, const TextStyle& style) {
                             style);
 }
 
-std::string reasons(const verdict::Judgement& judgement, const TextStyle& style) {
-  std::string text;
-  for (const std::string& reason : judgement.reasons)
-    text += marked_line(Verdict::inconclusive, "?", reason, style);
-  for (const std::string& bug : judgement.bugs)
-    text += marked_line(Verdict::fail, "✗", bug_report(bug), style);
-  return text;
-}
-
 std::string checks_in(const Result& result, const TextStyle& style) {
-  const std::string text = expectations(result, style) + reasons(result.judgement, style) +
-                           warnings(result.outcome, style) + caveats(result.scenario, style);
+  Notes notes = notes_of(result);
+  std::erase_if(notes, std::mem_fn(&Note::has_case));
+  const std::string text = expectations(result, style) + text_of_notes(notes, style);
   return text.empty() ? "" : "\nExpectations\n" + text;
 }
 

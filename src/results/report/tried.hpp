@@ -27,6 +27,8 @@ struct Tried {
   const char* command() const { return record ? "try" : "test"; }
 };
 
+Conclusion conclude(const record::Summary& summary);
+
 /// Returns lines for the terminal. A pass has one line, and all tests that did not run share one.
 std::string text_of_lines(const std::vector<record::Line>& lines, const TextStyle& style,
                           bool has_signatures = false);

@@ -50,18 +50,12 @@ std::string text_of_tested(const record::Summary& summary, const TextStyle& styl
   return line_of("Faults", faults, ", ") + line_of("Checks", properties, "; ") + text_of_pairs(summary);
 }
 
-std::string text_of_gaps(const record::Summary& summary, std::size_t width) {
-  std::string text = summary.gaps.empty() ? "" : "Not tested:\n";
-  std::vector<std::pair<std::string, std::vector<std::string>>> by_need;
-  for (const record::Gap& gap : summary.gaps) {
-    const auto same = std::ranges::find(by_need, gap.needs, &decltype(by_need)::value_type::first);
-    (same == by_need.end() ? by_need.emplace_back(gap.needs, std::vector<std::string>()) : *same)
-        .second.push_back(gap.what);
-  }
-  for (const auto& [needs, all] : by_need)
-    text +=
-        "  " + wrapped(printable(fmt::format("{}: needs {}", fmt::join(all, "; "), needs)), 4, width) + '\n';
-  return text;
+std::string text_of_gaps(const Conclusion& conclusion, std::size_t width) {
+  std::string text;
+  for (const Note& note : conclusion.notes)
+    if (note.level == Note::Level::not_checked && !note.has_case)
+      text += "  " + wrapped(note.sentence(), 4, width) + '\n';
+  return text.empty() ? "" : "Not tested:\n" + text;
 }
 
 /// A signature is never cut or wrapped, since users copy it.
@@ -142,20 +136,6 @@ std::string counts_of_tests(const record::Summary& summary) {
                                      has_rest ? " --keep-going goes on after a failure." : "");
 }
 
-std::string sentence_of_verdict(const record::Summary& summary) {
-  const auto count =
-      static_cast<std::uint64_t>(std::ranges::count_if(summary.bugs, &record::Bug::is_distinct));
-  const bool has_known =
-      std::ranges::count(summary.bugs, record::Item::Of::known_failure, &record::Bug::standing) > 0;
-  const std::string_view noun = has_known ? "new failure" : "failure";
-  const std::string found = count == 0 ? fmt::format("No {} was", noun)
-                                       : shown_count(count, noun) + (count == 1 ? " was" : " were");
-  std::vector<std::string> open = summary.has_stopped ? std::vector<std::string>() : summary.undecided;
-  if (!summary.unfinished.empty()) open.push_back(summary.unfinished);
-  return fmt::format("{} found in {}{}{}", found, shown_count(summary.runs, "run"),
-                     open.empty() ? "" : ", but not everything was tested: ", fmt::join(open, ", "));
-}
-
 std::string text_of_line(const record::Line& line, const TextStyle& style) {
   const std::string name = fmt::format("{:<17}", line.test);
   const std::string_view plain = plain_name_of_test(line.test);
@@ -206,14 +186,17 @@ std::string text_of_failure(const record::Example& failure, const TextStyle& sty
 }
 
 std::string summary_of(const record::Summary& summary, const TextStyle& style, const SearchEnding& ending) {
-  std::string text =
-      summary.has_stopped ? "" : '\n' + text_of_tested(summary, style) + text_of_gaps(summary, style.width);
+  const Conclusion conclusion = conclude(summary);
+  std::string text = summary.has_stopped
+                         ? ""
+                         : '\n' + text_of_tested(summary, style) + text_of_gaps(conclusion, style.width);
   text += steps_for_bugs(summary, style, ending);
   if (!ending.repeat.empty()) text += '\n' + next_step("Same search", ending.repeat, style);
   text += '\n' + (summary.has_stopped && summary.tested_pairs > 0 ? text_of_pairs(summary) : "") +
-          counts_of_tests(summary) + line_of_counts(sentence_of_verdict(summary), ending.spent, style);
-  for (const std::string& caveat : summary.caveats)
-    text += wrapped(printable(caveat) + '.', 0, style.width) + '\n';
+          counts_of_tests(summary) + line_of_counts(conclusion.counts, ending.spent, style);
+  for (const Note& note : conclusion.notes)
+    if (note.level == Note::Level::warning && !note.has_case)
+      text += wrapped(note.sentence() + '.', 0, style.width) + '\n';
   return fmt::format("{}Verdict: {}\n", text,
                      coloured(summary.verdict, verdict::to_string(summary.verdict), style));
 }

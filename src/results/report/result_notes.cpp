@@ -1,0 +1,75 @@
+// Collects the failures, reasons, warnings and gaps of one result. No other code does that.
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/check.hpp"
+#include "base/shown.hpp"
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/kinds.hpp"
+#include "results/report/report.hpp"
+#include "results/report/result_tables.hpp"
+#include "results/verdict/caveats.hpp"
+#include "results/verdict/unchecked.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using Level = Note::Level;
+
+Notes notes_of_expectations(const Result& result) {
+  Notes all;
+  std::vector<std::string> skipped;
+  for (std::size_t i = 0; i < result.judgement.expectations.size(); ++i) {
+    const verdict::Judged& judged = result.judgement.expectations[i];
+    const scenario::Figure* const figure = figure_of(result, i);
+    if (judged.is_waived) skipped.emplace_back(figure != nullptr ? figure->name : judged.that);
+    if (judged.verdict == verdict::Verdict::pass) continue;
+    const bool fails = judged.verdict == verdict::Verdict::fail;
+    all.push_back({.level = judged.severity == scenario::Severity::warn ? Level::warning
+                            : fails                                     ? Level::failure
+                                                                        : Level::inconclusive,
+                   .text = fmt::format("{} {}: {}", in_full(judged), fails ? "does not hold" : "is undecided",
+                                       judged.why),
+                   .topic = in_full(judged) + (fails ? "" : "?"),
+                   .gravity = figure != nullptr ? figure->gravity : 0,
+                   .has_case = true});
+  }
+  if (!skipped.empty())
+    all.push_back({.level = Level::not_checked,
+                   .text = fmt::format("skipped {}: {}", shown_count(skipped.size(), "check"),
+                                       fmt::join(skipped, ", ")),
+                   .gravity = -1,
+                   .has_case = true});
+  return all;
+}
+
+/// Adds the first warning of each kind, and each bound that no run has checked.
+void add_notes_of_programs(const measure::Outcome& outcome, Notes& all) {
+  if (!outcome.programs) return;
+  std::set<std::string> kinds;
+  for (const measure::Finding& warning : outcome.programs->findings_of(checks::kWarning)) {
+    if (!kinds.insert(warning.flaw.kind).second) continue;
+    const std::string seed =
+        outcome.runs > 1 ? fmt::format("with seed {}: ", outcome.seed + warning.run) : "";
+    all.push_back({.level = Level::warning, .text = seed + warning.text, .topic = warning.flaw.kind});
+  }
+  for (const auto& [bound, why] : outcome.programs->bounds)
+    if (!why.empty()) all.push_back({Level::not_checked, fmt::format("not checked: {}: {}", bound, why)});
+}
+
+}  // namespace
+
+Notes notes_of(const Result& result) {
+  Notes all = notes_of_expectations(result);
+  for (const std::string& reason : result.judgement.reasons) all.push_back({Level::inconclusive, reason});
+  for (const std::string& bug : result.judgement.bugs) all.push_back({Level::failure, bug_report(bug)});
+  add_notes_of_programs(result.outcome, all);
+  for (const std::string& caveat : verdict::caveats_of(result.scenario))
+    all.push_back({Level::warning, caveat});
+  if (std::string text = verdict::unchecked(result.scenario).text(); !text.empty())
+    all.push_back({.level = Level::warning, .text = std::move(text), .topic = kTopicOfModel});
+  return all;
+}
+
+}  // namespace hearsay::report
