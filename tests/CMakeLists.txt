@@ -123,7 +123,7 @@ tests(live      IN outer USES hearsay_live hearsay_theory ${json} CURL::libcurl 
 tests(worlds    IN outer USES hearsay_sim hearsay_live)
 tests(host      IN outer USES hearsay_host)
 tests(programs  IN outer USES hearsay_drafting hearsay_programs hearsay_runner)
-tests(questions IN outer USES hearsay_questions ${json})
+tests(questions IN outer USES hearsay_questions hearsay_store ${json})
 tests(cli       IN commands USES hearsay_cli ${json})
 if(NOT HEARSAY_LINT)
   target_sources(${engine_tests} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/sim/any_scenario.cpp)

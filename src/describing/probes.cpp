@@ -9,6 +9,7 @@
 #include "describing/calm_run.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
+#include "scenario/secret_references.hpp"
 #include "scenario/secrets.hpp"
 #include "scenario/written.hpp"
 
@@ -24,10 +25,18 @@ std::vector<Table> tables_at(const Table& shipped, std::string_view key) {
   return all;
 }
 
-/// Returns the command, the variables and the mounted configuration of a node. A saved scenario has the
-/// password that works, so the files of secrets are left out.
-std::string configuration_of(const scenario::Scenario& read, NodeId node) {
+std::set<std::filesystem::path> configuration_files_in(const scenario::Mount& mount) {
   static const scenario::Pattern of_configuration(R"(\.(?:conf|cfg|acl|hcl|json|sh)$)");
+  std::error_code error;
+  std::set<std::filesystem::path> files(std::filesystem::directory_iterator(mount.from, error), {});
+  files.insert(mount.from);
+  std::erase_if(files,
+                [](const std::filesystem::path& file) { return !of_configuration.is_in(file.native()); });
+  return files;
+}
+
+/// Returns the command, the variables and the mounted configuration of a node, without its files of secrets.
+std::string configuration_of(const scenario::Scenario& read, NodeId node) {
   const scenario::Container& container = container_of(read, node);
   const scenario::Group* const group = scenario::group_of(read.programs, node);
   std::string text = group != nullptr ? group->command : read.programs.command;
@@ -37,11 +46,8 @@ std::string configuration_of(const scenario::Scenario& read, NodeId node) {
   for (const scenario::Mount& mount : container.mounts) {
     if (mount.is_secret) continue;
     text += mount.text.value_or("") + '\n';
-    std::error_code error;
-    std::set<std::filesystem::path> files(std::filesystem::directory_iterator(mount.from, error), {});
-    files.insert(mount.from);
-    for (const std::filesystem::path& file : files)
-      if (of_configuration.is_in(file.native())) text += scenario::text_of_secret_file(file) + '\n';
+    for (const std::filesystem::path& file : configuration_files_in(mount))
+      text += scenario::text_of_secret_file(file) + '\n';
   }
   static const scenario::Pattern comment(R"((?m)^[ \t]*#.*)");
   text = comment.replaced(text, "");
@@ -144,6 +150,30 @@ std::map<NodeId, Access> probe(runner::Runner& runner, const Table& tree, const 
     });
   }
   return all;
+}
+
+void refer_to_mounted_passwords(Table& tree, const scenario::Scenario& read, const Table& shipped,
+                                NodeId node) {
+  Table& service = table_of_node(tree, read, node);
+  if (service.find("values") == nullptr) return;
+  std::set<std::filesystem::path> files;
+  for (const scenario::Mount& mount : container_of(read, node).mounts)
+    files.merge(configuration_files_in(mount));
+  Table secrets;
+  for (Table entry : tables_at(shipped, "credentials"))
+    for (const scenario::Member& pattern : entry.table_at("find").members) {
+      scenario::Member* const value = service.table_at("values").find(pattern.key);
+      auto* const text = value == nullptr ? nullptr : std::get_if<scenario::Text>(&value->node.value);
+      if (text == nullptr || !text->concealed.empty() ||
+          scenario::secrets_in_variable(pattern.key, text->text).empty())
+        continue;
+      for (const std::filesystem::path& file : files)
+        if (scenario::refer_to_file(secrets, fmt::format("{}/{}", pattern.key, name_of_service(read, node)),
+                                    file, pattern.node.as<scenario::Text>()->text, *text))
+          break;
+    }
+  for (scenario::Member& each : secrets.members)
+    tree.table_at("nodes").table_at("secrets").put(std::move(each));
 }
 
 }  // namespace hearsay::describing

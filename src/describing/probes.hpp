@@ -35,4 +35,9 @@ std::map<NodeId, Access> probe(runner::Runner& runner, const scenario::Table& tr
                                const scenario::Scenario& read, const scenario::Table& shipped,
                                const std::vector<NodeId>& nodes, const Services& services);
 
+/// If a password of this node comes from a mounted file, saved scenarios get a reference to that file
+/// instead.
+void refer_to_mounted_passwords(scenario::Table& tree, const scenario::Scenario& read,
+                                const scenario::Table& shipped, NodeId node);
+
 }  // namespace hearsay::describing

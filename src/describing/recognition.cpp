@@ -91,6 +91,8 @@ class Recognition {
                     server_.program, fmt::join(taken_, ", ")));
     if (is_everywhere("invariants") && is_everywhere("members") && has("members")) add_operations();
     scenario::conceal_secrets(tree_);
+    for (const auto& [node, asks] : server_.asks)
+      refer_to_mounted_passwords(tree_, read_, server_.shipped, node);
     done_.tree = std::move(tree_);
     return true;
   }

@@ -71,7 +71,7 @@ struct Finding {
   };
   std::optional<Quoted> quoted = {};
 
-  // Stores do not keep the following.
+  // Of the following, stores keep what results/store/details.cpp declares.
   Scope scope = {};
   std::uint64_t lacking = 0;          ///< its part of Programs::lacking
   std::set<Fate> blamed = {};         ///< the faults that its text names
@@ -97,7 +97,7 @@ struct Finding {
   std::optional<NodeId> takes_out = {};  ///< the cluster has lost this node by it
 
   /// The figure and the node of the finding that this one only accompanies.
-  std::optional<std::pair<std::string_view, NodeId>> part_of = {};
+  std::optional<std::pair<std::string, NodeId>> part_of = {};
 
   /// What the finding was before an excuse turned it into a warning.
   struct Excused {

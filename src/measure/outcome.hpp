@@ -68,7 +68,7 @@ struct VersionRecord {
   bool unsure = false;     ///< even if it is lost, it may have committed
   std::uint32_t sure = std::numeric_limits<std::uint32_t>::max();  ///< how many nodes surely hold it
 
-  /// The first few of the nodes that `down` counts. Stores do not keep them.
+  /// The first few of the nodes that `down` counts.
   std::vector<NodeId> down_nodes = {};
   static constexpr std::size_t kMostDownNodes = 6;
 
@@ -230,10 +230,10 @@ struct Programs {
   Duration precision = 0;              ///< the most by which a latency may be too long
   MaelstromFigures maelstrom = {};
 
-  /// Why some run did not judge a figure, by its name. Stores do not keep the reasons.
+  /// Why some run did not judge a figure, by its name.
   std::map<std::string, std::string, std::less<>> unjudged = {};
 
-  /// Why nothing in any run could have raised a figure, by its name. Stores do not keep it.
+  /// Why nothing in any run could have raised a figure, by its name.
   std::map<std::string, std::string, std::less<>> inapplicable = {};
 
   /// What a container did until the end of a run.
@@ -264,17 +264,17 @@ struct Programs {
   std::set<std::string> phrases = {};
 
   /// How many steps of the scenario did not meet a working cluster, since nodes had crashed or the run had
-  /// failed before. Stores do not keep it.
+  /// failed before.
   std::size_t unjudged_steps = 0;
 
   /// The error of a jq filter that has kept a check from judging the end of a run. It is empty if there is
   /// none.
   std::string filter_error = {};
 
-  /// When Hearsay ended all faults for good, in the first run. Stores do not keep it.
+  /// When Hearsay ended all faults for good, in the first run.
   Tick healed = kNever;
 
-  /// So many nodes have crashed that no cluster was left to judge. Stores do not keep it.
+  /// So many nodes have crashed that no cluster was left to judge.
   bool has_fallen = false;
 
   /// It counts this run, and all further runs that its result has needed. Stores do not keep it.
@@ -291,7 +291,7 @@ struct Programs {
   std::shared_ptr<const Journal> journal = {};  ///< only if the run was asked for it; of the first run
 
   /// It says why the run did not judge a bound, such as `the time of the action "sync"`. The reason is empty
-  /// if it did. Stores do not keep it.
+  /// if it did.
   std::map<std::string, std::string> bounds = {};
 
   /// The findings of a figure; with "", the plain warnings.

@@ -21,6 +21,7 @@ namespace hearsay::programs {
 /// Runs in virtual time go in parallel, since each depends only on its seed. A run in real time has the
 /// machine for itself. So has the first run of a program, which shows whether virtual time is possible.
 measure::Outcome run(const scenario::Scenario& scenario, engine::Observer& observer) {
+  if (!scenario.missing_secrets.empty()) throw InputError(scenario.missing_secrets);
   const std::string_view needs_virtual_time = transport_of(scenario).needs_virtual_time;
   static std::shared_mutex machine;
   std::shared_lock beside_others(machine, std::defer_lock);

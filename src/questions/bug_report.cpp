@@ -13,19 +13,15 @@
 #include "programs/checks/kinds.hpp"
 #include "questions/evidence.hpp"
 #include "results/report/markdown.hpp"
-#include "results/report/masking.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
-#include "scenario/secrets.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::questions {
 namespace {
 
 using measure::Journal;
-
-using report::markdown_text;
 
 /// The first clause of what a failure says.
 std::string title_of(const std::string& text) {
@@ -43,7 +39,8 @@ class BugReport {
         journal_(*result.outcome.programs.value().journal),
         end_(finding_.ending ? finding_.at : result.outcome.duration),
         steps_(faults::instructions_for(journal_, scenario_, end_)),
-        evidence_{scenario_,
+        evidence_{quoter_,
+                  scenario_,
                   journal_,
                   finding_,
                   examined.passing,
@@ -53,28 +50,33 @@ class BugReport {
   std::string text(const std::string& hearsay) const {
     std::string text =
         fmt::format("# {}\n\n- Program: {}\n- Signature: {}\n- Found by: {}, with seed {}\n",
-                    markdown_text(title_of(failure_.text())), markdown_text(result_.program),
-                    markdown_text(failure_.signature()), markdown_text(hearsay), scenario_.seed);
+                    quoter_.text(title_of(quoter_.masked(failure_.text()))), quoter_.text(result_.program),
+                    quoter_.text(failure_.signature()), quoter_.text(hearsay), scenario_.seed);
     text += fmt::format(
         "\n## Expected\n\n{}.\n\n## Seen\n\n{}.\n",
-        markdown_text(capitalized(!finding_.flaw.should.empty()       ? finding_.flaw.should
-                                  : failure_.expectation.that.empty() ? "no warning"
-                                                                      : "that " + failure_.expectation.that)),
-        markdown_text(capitalized(failure_.text())));
+        quoter_.text(capitalized(!finding_.flaw.should.empty()       ? finding_.flaw.should
+                                 : failure_.expectation.that.empty() ? "no warning"
+                                                                     : "that " + failure_.expectation.that)),
+        quoter_.text(capitalized(quoter_.masked(failure_.text()))));
     for (const verdict::Failure& other : verdict::bugs_of(scenario_, result_.outcome))
       if (other.signature() != failure_.signature())
-        text += fmt::format("\nThe same run also shows {}: {}.\n", markdown_text(other.signature()),
-                            markdown_text(other.text()));
+        text += fmt::format("\nThe same run also shows {}: {}.\n", quoter_.text(other.signature()),
+                            quoter_.text(other.text()));
     if (const std::vector<Frame> stack = finding_.ending ? finding_.ending->stack : std::vector<Frame>();
         !stack.empty()) {
       std::string frames;
       for (std::size_t i = 0; i < stack.size(); ++i) frames += fmt::format("#{} {}\n", i, stack[i].text());
-      text += fmt::format("\nThe stack of node {} at that moment:\n{}", finding_.node, as_block(frames));
+      text += fmt::format("\nThe stack of node {} at that moment:\n{}", finding_.node, quoter_.block(frames));
     }
     if (finding_.figure == checks::kReports)
-      text += "\nThe report of the detector:\n" + as_block(fmt::format("{}", fmt::join(finding_.log, "\n")));
-    return text + other_races() + stacks() + steps() + evidence_.operations() + thresholds() +
-           evidence_.answers() + evidence_.lines() + cluster() + repeat();
+      text +=
+          "\nThe report of the detector:\n" + quoter_.block(fmt::format("{}", fmt::join(finding_.log, "\n")));
+    text += other_races() + stacks() + steps() + evidence_.operations() + thresholds() + evidence_.answers() +
+            evidence_.lines() + cluster() + repeat();
+    if (!quoter_.has_masked()) return text;
+    return text +
+           "\nThis report and the page show `***` for what looks like a secret. The logs, the packets and "
+           "the history may still have it. So may the scenario, if the description spells it out.\n";
   }
 
  private:
@@ -84,7 +86,7 @@ class BugReport {
       if (each.counts_as == finding_.counts_as) places.insert(each.places.begin(), each.places.end());
     if (places.size() < 2) return "";
     std::string text = "\nThe races with this signature name several lines, so they may be several bugs:\n\n";
-    for (const std::string& each : places) text += fmt::format("- {}\n", markdown_text(each));
+    for (const std::string& each : places) text += fmt::format("- {}\n", quoter_.text(each));
     return text;
   }
 
@@ -105,7 +107,7 @@ class BugReport {
           threads.size() > kMostThreads ? fmt::format("{} of its {}", kMostThreads, threads.size()) : "its";
       threads.resize(std::min(threads.size(), kMostThreads));
       text += fmt::format("\nNode {} runs, but no longer answers at the end. The stacks of {} threads:\n{}",
-                          node, which, as_block(fmt::format("{}", fmt::join(threads, "\n"))));
+                          node, which, quoter_.block(fmt::format("{}", fmt::join(threads, "\n"))));
     }
     return text;
   }
@@ -120,25 +122,25 @@ class BugReport {
                                    latency.high == latency.low ? ""
                                    : latency.high == kNever    ? " or more"
                                                                : " to " + format_duration(latency.high),
-                                   as_block(commands));
+                                   quoter_.block(commands));
     if (!scenario_.programs.server || journal_.starts.empty()) return text;
     std::set<std::pair<const scenario::Server*, std::string>> shown;  // each file of each group
     for (const Journal::Start& start : journal_.starts)
       for (const auto& [name, content] : start.files)
         if ((name.starts_with('/') || start.command.find(name) != std::string::npos) &&
             shown.emplace(&scenario::server_of(scenario_.programs, start.node), name).second)
-          text += fmt::format("\nThe file {} of node {}:\n{}", markdown_text(name), start.node,
-                              as_block(content));
+          text += fmt::format("\nThe file {} of node {}:\n{}", quoter_.text(name), start.node,
+                              quoter_.block(content));
     return text;
   }
 
   std::string thresholds() const {
     std::string text = examined_.thresholds.empty() ? "" : "\n## Failure threshold\n\n";
     for (const std::string& line : examined_.thresholds)
-      text += fmt::format("- {}.\n", markdown_text(capitalized(line)));
-    return examined_.story.empty()
-               ? text
-               : text + "\n## Timeline\n" + as_block(fmt::format("{}", fmt::join(examined_.story, "\n")));
+      text += fmt::format("- {}.\n", quoter_.text(capitalized(line)));
+    return examined_.story.empty() ? text
+                                   : text + "\n## Timeline\n" +
+                                         quoter_.block(fmt::format("{}", fmt::join(examined_.story, "\n")));
   }
 
   std::string steps() const {
@@ -155,14 +157,14 @@ class BugReport {
                     ""}});
     rows.insert({evidence_.shows, {"The failure shows.", ""}});
 
-    for (const auto& [at, row] : rows) text += report::markdown_line({shown_time(at), row.first, row.second});
+    for (const auto& [at, row] : rows)
+      text += report::markdown_line({shown_time(at), quoter_.masked(row.first), row.second});
     return text;
   }
 
   std::string repeat() const {
     return fmt::format(
-        "\n## To reproduce\n{}\n{} `page.html` shows every message.\n",
-        report::markdown_code(result_.command),
+        "\n## To reproduce\n{}\n{} `page.html` shows every message.\n", quoter_.block(result_.command),
         result_.outcome.lag
             ? "This program runs in real time, so another run may differ."
             : "Hearsay runs the unmodified program in virtual time, so the same seed gives the same run.");
@@ -176,6 +178,7 @@ class BugReport {
   const Journal& journal_;
   Tick end_;
   std::vector<faults::Instruction> steps_;
+  Quoter quoter_{scenario_};
   Evidence evidence_;
 };
 
@@ -183,13 +186,7 @@ class BugReport {
 
 std::string report_on(const report::Result& result, const verdict::Failure& failure, const Examined& examined,
                       const std::string& hearsay) {
-  const std::string whole = BugReport(result, failure, examined).text(hearsay);
-  const std::string masked = report::masked(whole, scenario::secrets_of(result.scenario));
-  return masked == whole ? whole
-                         : masked +
-                               "\nThis report and the page show `***` for what looks like a secret. The "
-                               "logs, the packets and the history may still have it. So may the scenario, if "
-                               "the description spells it out.\n";
+  return BugReport(result, failure, examined).text(hearsay);
 }
 
 }  // namespace hearsay::questions

@@ -14,7 +14,6 @@
 #include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
 #include "questions/earlier_presets.hpp"
-#include "results/verdict/caveats.hpp"
 #include "results/verdict/change.hpp"
 #include "results/verdict/comparable.hpp"
 #include "results/verdict/doubt.hpp"
@@ -66,7 +65,7 @@ void tell_changes(const Block& before, const std::string& program, Comparison& w
     work.told.push_back(fmt::format("{} was {}, now is {}", key, value_in(before.keys), value_in(work.keys)));
   }
   if (!same_node_faults(before.keys, work.scenario))
-    work.told.push_back("the number of messages is not compared, since the faults on nodes have changed");
+    work.gaps.emplace_back("the number of messages is not compared, since the faults on nodes have changed");
 }
 
 /// Why it is not sure yet that nothing got worse. Empty if it is sure. Fewer runs than `least` cannot show
@@ -117,15 +116,6 @@ std::string commit_rule(const Scenario& scenario) {
   return scenario.cluster.commit == scenario::CommitRule::all ? "all" : "alive";
 }
 
-/// The expectations that fail, whether they held before or not.
-std::vector<std::string> failing(const verdict::Judgement& judgement) {
-  std::vector<std::string> all;
-  for (const verdict::Judged& judged : judgement.expectations)
-    if (judged.verdict == Verdict::fail)
-      all.push_back(judged.that + " does not hold in every run: " + judged.why);
-  return all;
-}
-
 /// Gives a scenario the results that it is compared with.
 void attach(Block before, const CheckTerms& terms, Comparison& work) {
   const bool is_first = before.method == measure::Method::first;
@@ -151,7 +141,7 @@ void attach(Block before, const CheckTerms& terms, Comparison& work) {
       before.figures,
       {before.method, !work.scenario.programs.command.empty(), kills_nodes(before.keys), loses});
   if (!left_out.empty())
-    work.told.push_back(
+    work.gaps.push_back(
         fmt::format("not compared, since that release measured them otherwise or not at all: {}{}",
                     fmt::join(left_out, ", "), work.against ? "" : "; --update renews the baseline"));
   work.runs = std::min(work.runs, static_cast<std::uint32_t>(before.figures.runs()));
@@ -259,11 +249,10 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
                            double error) {
   report::Check check{.result = {work.scenario, std::move(outcome), {}, ""},
                       .against = work.against ? terms.against : terms.baseline,
-                      .told = work.told};
+                      .told = work.told,
+                      .gaps = work.gaps};
   check.result.judgement = verdict::judge(work.scenario, check.result.outcome);
   check.reasons = check.result.judgement.reasons;
-  std::ranges::move(verdict::caveats_of(work.scenario), std::back_inserter(check.told));
-  for (const std::string& line : failing(check.result.judgement)) check.told.push_back(line);
   const verdict::Figures& before = work.before->figures;
   const measure::Outcome& now = check.result.outcome;
   if (const std::string outsiders = verdict::interference(now); !outsiders.empty()) {
@@ -271,7 +260,7 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
     return check;
   }
   if (const std::vector<std::string> lacking = verdict::lacking_results(before, now); !lacking.empty())
-    check.told.push_back(fmt::format("not compared, since the baseline lacks them: {}; --update adds them",
+    check.gaps.push_back(fmt::format("not compared, since the baseline lacks them: {}; --update adds them",
                                      fmt::join(lacking, ", ")));
   check.changes = changes_since(before, work.before->keys, check.result, error);
   if (asks_the_same(work.before->keys, work.keys))
@@ -287,7 +276,7 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
   check.verdict = check.reasons.empty() ? Verdict::pass : Verdict::inconclusive;
   constexpr std::uint32_t kFew = 200;
   if (check.verdict == Verdict::pass && work.runs < kFew && work.scenario.world == "sim")
-    check.told.push_back(shown_count(work.runs, "run") +
+    check.gaps.push_back(shown_count(work.runs, "run") +
                          " can only find large changes; measure the baseline and check it without --repeat");
   return check;
 }
@@ -354,7 +343,7 @@ std::optional<NewBaseline> measure_baseline(runner::Runner& runner, const Compar
   const auto outcome = runner::run_merged(runner, work.scenario, work.runs, listener, work.scenario.name);
   if (!outcome) return {};
   NewBaseline measured = {block_of(work, *outcome, terms), unsound(work.scenario, *outcome),
-                          failing(verdict::judge(work.scenario, *outcome))};
+                          report::failing_expectations(verdict::judge(work.scenario, *outcome))};
   for (std::string& note : measured.notes)
     note.insert(0, "warning: this baseline fails its own expectation: ");
   if (measured.block.figures.pace.empty() && work.scenario.publish.versions > 0)

@@ -31,6 +31,7 @@ struct Comparison {
   std::uint32_t runs;
   std::optional<baseline::Block> before = {};  ///< only what can be compared; nothing: there is none yet
   std::vector<std::string> told = {};
+  std::vector<std::string> gaps = {};
   std::vector<std::string> set = {};  ///< settings that the comparison has added to the scenario
 
   bool against = false;            ///< it is compared with an older program, not with a baseline

@@ -17,6 +17,7 @@
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -103,7 +104,7 @@ std::string last_read_of(const Journal& journal, NodeId node, Tick until, std::s
 }
 
 /// Keeps the first and the last lines of a long list.
-std::string block_of(const std::vector<Happened>& all, bool has_signs) {
+std::string excerpt_of(const std::vector<Happened>& all, bool has_signs) {
   constexpr std::size_t kMostAtEachEnd = 20;
   std::string text;
   for (std::size_t i = 0; i < all.size(); ++i)
@@ -111,13 +112,24 @@ std::string block_of(const std::vector<Happened>& all, bool has_signs) {
       text += (has_signs ? std::string(1, all[i].sign) : "") + timed_line(all[i].at, all[i].text);
     else if (i == kMostAtEachEnd)
       text += fmt::format("({} more)\n", all.size() - 2 * kMostAtEachEnd);
-  return text.empty() ? "" : as_block(text);
+  return text;
 }
 
 }  // namespace
 
-std::string as_block(const std::string& text) {
-  return report::markdown_block(printable(text, "\t\n") + (text.ends_with('\n') ? "" : "\n"));
+Quoter::Quoter(const scenario::Scenario& scenario)
+    : masking_(scenario::secrets_of(scenario), report::Reader::people) {}
+
+std::string Quoter::masked(const std::string& text) const {
+  std::string result = masking_.masked(text);
+  has_masked_ |= result != text;
+  return result;
+}
+
+std::string Quoter::text(const std::string& text) const { return report::markdown_text(masked(text)); }
+
+std::string Quoter::block(const std::string& text) const {
+  return report::markdown_block(printable(masked(text), "\t\n") + (text.ends_with('\n') ? "" : "\n"));
 }
 
 std::string Evidence::answers() const {
@@ -129,8 +141,9 @@ std::string Evidence::answers() const {
     for (const NodeId node : finding.ending ? std::vector<NodeId>() : nodes)
       text += (has_steps ? last_read_of(journal, node, first_step, "before the first step") : "") +
               last_read_of(journal, node, shows, "at the end");
-    return text.empty() ? ""
-                        : "\n## Answers\n\nClients send `read`. These are the answers.\n" + as_block(text);
+    return text.empty()
+               ? ""
+               : "\n## Answers\n\nClients send `read`. These are the answers.\n" + quoter.block(text);
   }
   for (const auto& [key, ask] :
        questions_about(finding, nodes.empty() ? *scenario.programs.server
@@ -149,9 +162,9 @@ std::string Evidence::answers() const {
     const std::string how = ask->text.empty() ? "watches for lines that match" : "makes this request";
     text += fmt::format(
         "\nFor `{}`, Hearsay {}:\n{}{}", key, how,
-        as_block(std::string(trimmed(ask->text.empty() ? ask->match + '\n' + ask->gone : request)) +
-                 (ask->jq.empty() ? "" : "\n# with this filter of jq: " + ask->jq)),
-        answers.empty() ? "" : as_block(answers));
+        quoter.block(std::string(trimmed(ask->text.empty() ? ask->match + '\n' + ask->gone : request)) +
+                     (ask->jq.empty() ? "" : "\n# with this filter of jq: " + ask->jq)),
+        answers.empty() ? "" : quoter.block(answers));
   }
   return text.empty() ? "" : "\n## Answers\n" + text;
 }
@@ -183,7 +196,7 @@ std::string Evidence::operations() const {
   return text.empty() ? ""
                       : "\nHearsay made these requests as an operator. `scenario.toml` has the files in the "
                         "folders `n0`, `n1` and so on.\n" +
-                            as_block(text);
+                            quoter.block(text);
 }
 
 /// What a node wrote as it crashed is kept whole, up to a limit.
@@ -206,7 +219,7 @@ std::string Evidence::lines() const {
     for (auto node = nodes.begin(); node != nodes.end() && left > 0; ++node) {
       const std::vector<Happened> all = lines_of_node(*node, blocks.empty());
       if (all.empty()) continue;
-      blocks += fmt::format("\nNode {}:\n{}", *node, block_of(all, has_signs));
+      blocks += fmt::format("\nNode {}:\n{}", *node, quoter.block(excerpt_of(all, has_signs)));
       --left;
     }
     return blocks;
@@ -219,7 +232,7 @@ std::string Evidence::lines() const {
                                                                   : std::vector<Happened>();
   });
   if (passing)
-    text.insert(0, fmt::format("\nThe same run {} passes. {}\n", report::markdown_text(passing->change),
+    text.insert(0, fmt::format("\nThe same run {} passes. {}\n", quoter.text(passing->change),
                                text.empty() ? "It has the same kinds of line."
                                             : "Only the run that fails has the lines with `+`, and only the "
                                               "one that passes has those with `-`."));
@@ -233,7 +246,7 @@ std::string Evidence::lines() const {
     if (finding.ending && line.node == finding.node && line.at == shows && ++count <= kMostLast)
       last += timed_line(line.at, history::readable_line(line.text));
   if (!last.empty())
-    text.insert(0, fmt::format("\nNode {} wrote this as it ended:\n{}", finding.node, as_block(last)));
+    text.insert(0, fmt::format("\nNode {} wrote this as it ended:\n{}", finding.node, quoter.block(last)));
   return text.empty() ? "" : "\n## Relevant log lines\n" + text + "\n`n0.log` and so on have all lines.\n";
 }
 

@@ -7,12 +7,32 @@
 
 #include "measure/finding.hpp"
 #include "questions/passing_run.hpp"
+#include "results/report/masking.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::questions {
 
+/// Turns sentences and output into Markdown, without the secrets of a scenario.
+class Quoter {
+ public:
+  explicit Quoter(const scenario::Scenario& scenario);
+
+  std::string masked(const std::string& text) const;
+  std::string text(const std::string& text) const;
+
+  /// Returns a block of code, for any bytes.
+  std::string block(const std::string& text) const;
+
+  bool has_masked() const { return has_masked_; }
+
+ private:
+  report::Masking masking_;
+  mutable bool has_masked_ = false;
+};
+
 /// All references must outlive it.
 struct Evidence {
+  const Quoter& quoter;
   const scenario::Scenario& scenario;
   const measure::Journal& journal;
   const measure::Finding& finding;
@@ -25,8 +45,5 @@ struct Evidence {
   std::string operations() const;
   std::string lines() const;
 };
-
-/// A block of code in Markdown, for any bytes.
-std::string as_block(const std::string& text);
 
 }  // namespace hearsay::questions

@@ -15,6 +15,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
+#include "questions/limit_notes.hpp"
 #include "questions/limit_of_runs.hpp"
 #include "questions/remedies.hpp"
 #include "results/report/comparison_cells.hpp"
@@ -70,7 +71,6 @@ struct Tried {
   std::uint64_t runs;
   std::uint64_t never_entered;
   std::uint64_t messages;
-  measure::Losses losses;
 
   Tried& operator+=(const Tried& more) {
     demand.rate += more.demand.rate;
@@ -79,7 +79,6 @@ struct Tried {
     runs += more.runs;
     never_entered += more.never_entered;
     messages += more.messages;
-    measure::add(losses, more.losses);
     return *this;
   }
 
@@ -132,9 +131,13 @@ class LimitSearch {
     std::vector<report::LimitRow> all;
     for (const auto& [row, tried] : tried_) {
       const verdict::CommitRate& rate = tried.demand.rate;
-      all.push_back({variants_[row].settings.front().value, tried.runs, rate.versions(), rate.committed(),
-                     verdict_at(row), tried.never_entered, is_sure(row)});
-      all.back().losses = tried.losses;
+      report::LimitRow& shown = all.emplace_back(batches_.at(row));
+      shown.value = variants_[row].settings.front().value;
+      shown.versions = rate.versions();
+      shown.committed = rate.committed();
+      shown.verdict = verdict_at(row);
+      shown.never_entered = tried.never_entered;
+      shown.sure = is_sure(row);
     }
     return all;
   }
@@ -376,8 +379,8 @@ class LimitSearch {
     are_coupled_ |= outcome->unit == measure::Unit::run;
     share_fate_ |= std::ranges::any_of(outcome->faults, &measure::Evidence::shared);
     const Tried more = {verdict::demand(condition_, *outcome), runs,
-                        measure::summarize(*outcome).never_entered, outcome->messages.sent,
-                        measure::losses_of(*outcome, scenario.programs.server.has_value())};
+                        measure::summarize(*outcome).never_entered, outcome->messages.sent};
+    add_batch(scenario, *outcome, batches_[row]);
     if (before == tried_.end())
       tried_.emplace(row, more);
     else
@@ -397,6 +400,7 @@ class LimitSearch {
   std::size_t strides_;
   std::size_t near_;
   std::map<std::size_t, Tried> tried_;
+  std::map<std::size_t, report::LimitRow> batches_;
   runner::Stopwatch stopwatch_;
   std::uint64_t work_ = 0;
   bool are_coupled_ = false;  // versions share messages
@@ -431,11 +435,20 @@ std::optional<report::NextFanout> next_fanout(LimitSearch& search, const std::ve
   }
 }
 
-void explain_loss(const std::vector<Variant>& rows, report::Limit& limit) {
+void explain_faults(const std::vector<Variant>& rows, report::Limit& limit) {
   measure::Losses total;
   for (const report::LimitRow& row : limit.rows) measure::add(total, row.losses);
   limit.varies_loss = report::is_loss_key(limit.key, rows.front().scenario);
   limit.loss = report::loss_legend({&rows.front().scenario, &rows.back().scenario}, {limit.key}, total);
+  // The answer may claim only those faults that hit wherever the condition holds.
+  const bool ever_holds = std::ranges::count(limit.rows, Verdict::pass, &report::LimitRow::verdict) > 0;
+  for (const scenario::Fault& fault : rows.front().scenario.faults) {
+    const auto lacks_it = [&](const report::LimitRow& row) {
+      return (row.verdict == Verdict::pass || !ever_holds) && !row.faults_that_hit.contains(fault.name);
+    };
+    if (!limit.key.starts_with("fault." + fault.name + ".") && std::ranges::none_of(limit.rows, lacks_it))
+      limit.beside.push_back(quote(fault.name));
+  }
 }
 
 }  // namespace
@@ -450,17 +463,16 @@ report::Limit search_limit(runner::Runner& runner, const std::string& key, const
                          .nodes = scenario.cluster.nodes,
                          .key = key,
                          .until = options.until};
-  for (const scenario::Fault& fault : scenario.faults)
-    if (!key.starts_with("fault." + fault.name + ".")) limit.beside.push_back(quote(fault.name));
+
   if (!condition_of(options.until, scenario).is_rate()) {
     search_runs(runner, rows, options, listener, limit);
-    explain_loss(rows, limit);
+    explain_faults(rows, limit);
     return limit;
   }
   LimitSearch search(runner, listener, rows, options, kNear);
   limit.interrupted = !search.run();
   limit.rows = search.rows();
-  explain_loss(rows, limit);
+  explain_faults(rows, limit);
   limit.coupled = search.ignores_coupling();
   if (!limit.interrupted)
     limit.unchecked = verdict::unchecked(rows[search.holds_at().value_or(0)].scenario).text();

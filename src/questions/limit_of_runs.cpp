@@ -9,6 +9,7 @@
 
 #include "base/errors.hpp"
 #include "programs/checks/kinds.hpp"
+#include "questions/limit_notes.hpp"
 #include "results/report/comparison_cells.hpp"
 #include "results/verdict/stretches.hpp"
 
@@ -88,8 +89,7 @@ class SearchOfRuns {
       return std::accumulate(held.begin(), held.end(), std::uint64_t{0});
     };
     runs_ += runs;
-    tried.runs += runs;
-    measure::add(tried.losses, measure::losses_of(*outcome, scenario.programs.server.has_value()));
+    add_batch(variants_[row].scenario, *outcome, tried);
     tried.held += count(verdict::Verdict::pass);
     const checks::Figure* figure = scenario.expectations.front().condition.figure;
     const auto per =

@@ -26,6 +26,10 @@ bool may_be_worse(const verdict::Change& change) {
 /// Returns those figures of one row that can be compared with the other row.
 verdict::Figures comparable_figures(const report::Row& one, const report::Row& other) {
   verdict::Figures before = verdict::figures_of(one.result.scenario, one.result.outcome);
+  if (one.has_signatures != other.has_signatures) {
+    before.signatures.reset();
+    before.findings.reset();
+  }
   if (one.method != other.method) {
     const report::Row& older = one.method < other.method ? one : other;
     const scenario::Scenario& scenario = older.result.scenario;

@@ -42,7 +42,7 @@ class ScenarioReader {
         problems_(problems),
         top_(tree, {file}, "", problems),
         has_servers_(describes_server(tree)) {
-    reveal_secrets(tree);
+    scenario_.missing_secrets = reveal_secrets(tree);
     resolve_date(tree);
     scenario_.file = file;
     scenario_.name = default_name(file);

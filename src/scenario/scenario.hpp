@@ -275,6 +275,7 @@ struct Scenario {
   std::shared_ptr<const Table> written = {};  ///< all files and settings, merged into one tree
   std::vector<std::string> caveats =
       {};  ///< These sentences belong beside the verdict, such as that an image may be old.
+  std::vector<Problem> missing_secrets = {};  ///< Results can be read without them, but no node can start.
   Search search = {};
 };
 

@@ -41,34 +41,68 @@ std::optional<std::string> value_from(std::span<const std::string> sources, cons
   return all.contains(name) ? all.at(name) : value_from(sources.subspan(1), name);
 }
 
-/// Returns the value of each entry. A key such as "TOKEN/2" names a second variable TOKEN, from other
-/// sources.
-std::map<std::string, std::string> secrets_by_key(const Table& tree) {
+/// Comments do not count.
+std::vector<std::string> matches_in_file(const std::string& file, const std::string& pattern) {
+  static const Pattern comment(R"((?m)^[ \t]*#.*)");
+  const std::string text = comment.replaced(text_of_secret_file(file), "");
+  const std::vector<std::string_view> matches = Pattern(pattern).all_in(text);
+  return {matches.begin(), matches.end()};
+}
+
+struct ListedSecret {
+  std::string key;  ///< "TOKEN/2" names a second variable TOKEN, from other sources.
+  std::optional<std::string> value;
+  Problem if_missing;
+  bool is_variable;
+};
+
+[[noreturn]] void refuse_secrets(const Location& where) {
+  fail(
+      where,
+      R"("secrets" must be a table such as { API_TOKEN = ["environment", ".env"] }, with at most 16 sources for each; an entry may also be { file = "redis.conf", match = 'requirepass (\S+)', index = 0 })");
+}
+
+ListedSecret read_secret(const Member& entry) {
+  const std::string name = entry.key.substr(0, entry.key.find('/'));
+  std::vector<std::string> sources;
+  std::optional<std::string> value;
+  const Table* const place = entry.node.as<Table>();
+  if (place != nullptr) {
+    const Text* const file = place->find_text("file");
+    const Text* const pattern = place->find_text("match");
+    const auto* const index =
+        place->find("index") == nullptr ? nullptr : place->find("index")->node.as<std::int64_t>();
+    if (file == nullptr || pattern == nullptr || index == nullptr || *index < 0 ||
+        place->members.size() > 3 || !Pattern(pattern->text).mistake().empty())
+      refuse_secrets(entry.where);
+    sources = {file->text};
+    if (const auto all = matches_in_file(file->text, pattern->text); *index < std::ssize(all))
+      value = all[static_cast<std::size_t>(*index)];
+  } else {
+    if (!entry.node.is_array_of<Text>() || entry.node.as<Array>()->size() > kMostSources)
+      refuse_secrets(entry.where);
+    for (const Node& source : *entry.node.as<Array>()) sources.push_back(source.as<Text>()->text);
+    value = value_from(sources, name);
+  }
+  return {entry.key,
+          value,
+          {entry.where,
+           fmt::format(
+               "the secret {} is missing, and this file does not hold its value; set it in one of these: {}",
+               name, fmt::join(sources, ", "))},
+          place == nullptr};
+}
+
+std::vector<ListedSecret> listed_secrets(const Table& tree) {
   const Member* const nodes = tree.find("nodes");
   const Member* const listed = nodes == nullptr || nodes->node.as<Table>() == nullptr
                                    ? nullptr
                                    : nodes->node.as<Table>()->find(kKeyOfSecrets);
   if (listed == nullptr) return {};
   const Table* const table = listed->node.as<Table>();
-  if (table == nullptr || !std::ranges::all_of(table->members, [](const Member& each) {
-        return each.node.is_array_of<Text>() && each.node.as<Array>()->size() <= kMostSources;
-      }))
-    fail(
-        listed->node.where,
-        R"("secrets" must be a table such as { API_TOKEN = ["environment", ".env"] }, with at most 16 sources for each)");
-  std::map<std::string, std::string> all;
-  for (const Member& entry : table->members) {
-    const std::string name = entry.key.substr(0, entry.key.find('/'));
-    std::vector<std::string> sources;
-    for (const Node& source : *entry.node.as<Array>()) sources.push_back(source.as<Text>()->text);
-    const std::optional<std::string> value = value_from(sources, name);
-    if (!value)
-      fail(entry.where,
-           fmt::format(
-               "the secret {} is missing, and this file does not hold its value; set it in one of these: {}",
-               name, fmt::join(sources, ", ")));
-    all[entry.key] = *value;
-  }
+  if (table == nullptr) refuse_secrets(listed->node.where);
+  std::vector<ListedSecret> all;
+  std::ranges::transform(table->members, std::back_inserter(all), read_secret);
   return all;
 }
 
@@ -78,10 +112,13 @@ struct SecretSpelling {
 };
 
 /// A healthcheck has a secret in quotes, and a command may split one into words. Longer texts come first.
-std::vector<SecretSpelling> spellings_in(const Table& tree) {
+std::vector<SecretSpelling> spellings_in(const std::vector<ListedSecret>& secrets) {
   static const Pattern word(R"([^\s"'\\]+)");
   std::vector<SecretSpelling> all;
-  for (const auto& [key, value] : secrets_by_key(tree)) {
+  for (const ListedSecret& secret : secrets) {
+    if (!secret.value) continue;
+    const std::string& key = secret.key;
+    const std::string& value = *secret.value;
     all.push_back({fmt::format("<secret:{}>", key), value});
     all.push_back({fmt::format("<secret:{}:quoted>", key), compose::for_single_quotes(value)});
     const std::vector<std::string_view> words = word.all_in(value);
@@ -166,7 +203,9 @@ void declare_secrets(Table& tree, const std::vector<OuterVariable>& variables) {
 }
 
 void conceal_secrets(Table& tree) {
-  const std::vector<SecretSpelling> all = spellings_in(tree);
+  std::vector<ListedSecret> secrets = listed_secrets(tree);
+  std::erase_if(secrets, [](const ListedSecret& each) { return !each.is_variable; });
+  const std::vector<SecretSpelling> all = spellings_in(secrets);
   if (all.empty()) return;
   for_each_text(tree.find("nodes")->node, "", false, [&](std::string_view, Text& text) {
     if (std::string concealed = respelled(text.text, all, &SecretSpelling::text, &SecretSpelling::reference);
@@ -175,19 +214,38 @@ void conceal_secrets(Table& tree) {
   });
 }
 
-void reveal_secrets(Table& tree) {
-  const std::vector<SecretSpelling> all = spellings_in(tree);
-  if (all.empty()) return;
+bool refer_to_file(Table& secrets, const std::string& name, const std::string& file,
+                   const std::string& pattern, Text& text) {
+  const std::vector<std::string> all = matches_in_file(file, pattern);
+  const auto found = std::ranges::find(all, text.text);
+  if (found == all.end()) return false;
+  secrets.table_at(name)
+      .set_text("file", file)
+      .set_text("match", pattern)
+      .set("index", std::int64_t{found - all.begin()});
+  text.concealed = fmt::format("<secret:{}>", name);
+  return true;
+}
+
+std::vector<Problem> reveal_secrets(Table& tree) {
+  const std::vector<ListedSecret> secrets = listed_secrets(tree);
+  if (secrets.empty()) return {};
+  const std::vector<SecretSpelling> all = spellings_in(secrets);
   for_each_text(tree.find("nodes")->node, "", false, [&](std::string_view, Text& text) {
     if (std::string plain = respelled(text.text, all, &SecretSpelling::reference, &SecretSpelling::text);
         text.concealed.empty() && plain != text.text)
       text.concealed = std::exchange(text.text, std::move(plain));
   });
+  std::vector<Problem> missing;
+  for (const ListedSecret& each : secrets)
+    if (!each.value) missing.push_back(each.if_missing);
+  return missing;
 }
 
 std::vector<std::string> referenced_secrets(const Table& tree) {
   std::vector<std::string> values;
-  for (auto& [key, value] : secrets_by_key(tree)) values.push_back(std::move(value));
+  for (const ListedSecret& each : listed_secrets(tree))
+    if (each.value) values.push_back(*each.value);
   return values;
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/errors.hpp"
 #include "scenario/tree.hpp"
 
 namespace hearsay::scenario {
@@ -28,10 +29,15 @@ void declare_secrets(Table& tree, const std::vector<OuterVariable>& variables);
 /// Gives each text that has a listed secret its concealed form. Throws InputError.
 void conceal_secrets(Table& tree);
 
-/// Puts each secret in the place of its references. Throws InputError if no source has one.
-void reveal_secrets(Table& tree);
+/// Saves `text` as a reference if it is a match of `pattern` in the file. Returns whether it is.
+bool refer_to_file(Table& secrets, const std::string& name, const std::string& file,
+                   const std::string& pattern, Text& text);
 
-/// Returns the values of the listed secrets. Throws InputError.
+/// Puts each secret in the place of its references. Returns a problem for each one that no source has; its
+/// references stay. Throws InputError if the table `secrets` is wrong.
+std::vector<Problem> reveal_secrets(Table& tree);
+
+/// Returns the values of the listed secrets that some source has. Throws InputError.
 std::vector<std::string> referenced_secrets(const Table& tree);
 
 }  // namespace hearsay::scenario

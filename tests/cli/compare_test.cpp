@@ -140,7 +140,7 @@ TEST_F(Compare, CsvAndMarkdownHaveTheSameRows) {
   ASSERT_THAT(lines, SizeIs(3));
   EXPECT_THAT(lines[0], StartsWith("scenario,fault.loss.probability,world,runs,versions,commit_rate,"));
   EXPECT_THAT(lines[2], StartsWith("it,70%,sim,"));
-  EXPECT_THAT(text_of(markdown), AllOf(StartsWith("| loss | "), HasSubstr("| 70% | ")));
+  EXPECT_THAT(text_of(markdown), AllOf(HasSubstr("| loss | "), HasSubstr("| 70% | ")));
 }
 
 TEST_F(Compare, MeasuresAndJudgesOnlyAsAGate) {
@@ -168,7 +168,7 @@ TEST_F(Compare, AGateFailsIfRowsFailAnExpectationThoughNoneIsWorse) {
   };
   const Ended ended = gate("that = 'messages.sent <= 9'");
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, HasSubstr("one fails messages.sent <= 9: it is "));
+  EXPECT_THAT(ended.out, HasSubstr("messages.sent <= 9 does not hold: it is  "));
   EXPECT_THAT(text_of(folder_.path("it.xml")), AllOf(HasSubstr("name=\"messages.sent &lt;= 9\""),
                                                      HasSubstr("<failure"), HasSubstr("nothing is worse")));
   EXPECT_EQ(gate("that = 'messages.sent <= 9', severity = 'warn'").exit_code, 0);

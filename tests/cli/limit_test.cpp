@@ -133,5 +133,17 @@ TEST_F(LimitTest, BadInputEndsWith64AndStartsNothing) {
   }
 }
 
+TEST(LimitNotes, NameAFaultThatNeverStarted) {
+  const Folder folder;
+  const Ended ended = hearsay({"limit", "--loss=0,90%",
+                               folder.write("it.toml",
+                                            "cluster.nodes = 5\npublish.deadline = '9s'\n"
+                                            "fault = [{ name = 'split', kind = 'partition', between = [0, "
+                                            "1], at = '18.9s' }]\ngossip.interval = '1ms'\n")});
+  EXPECT_THAT(ended.out, ::testing::AllOf(HasSubstr("fault \"split\" never hit"),
+                                          ::testing::Not(HasSubstr("with the fault"))))
+      << ended.err;
+}
+
 }  // namespace
 }  // namespace hearsay::cli

@@ -180,7 +180,7 @@ TEST_F(OldFiles, ReportShowsTheRowsOfEveryStoreAndLeavesItAsItIs) {
 }
 
 TEST_F(OldFiles, AStoreOfServersKeepsTheirMembership) {
-  for (const std::string name : {"store-6.db", "store-7.db"}) {
+  for (const std::string name : {"store-6.db", "store-7.db", "store-8.db"}) {
     const Json rows = json_of({"report", name});
     EXPECT_EQ(rows[0]["programs"]["members"]["detection"]["longest_ms"], 5938.021);
     EXPECT_EQ(rows[1]["programs"]["members"]["false_deaths"], 4);
@@ -188,6 +188,8 @@ TEST_F(OldFiles, AStoreOfServersKeepsTheirMembership) {
     const Ended again = here({"sweep", "members.toml", "--loss", "0,50%", "--repeat", "2", "--store", name});
     EXPECT_EQ(again.exit_code, 0) << again.err;
     EXPECT_EQ(json_of({"report", name}), rows) << "a sweep migrates " << name;
+    EXPECT_EQ(here({"report", name}).out.find("without the signatures") == std::string::npos,
+              name == "store-8.db");
   }
 }
 

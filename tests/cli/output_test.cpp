@@ -87,7 +87,7 @@ TEST_F(Output, JunitTellsWhatCouldNotRunAndWhatWasLeftOut) {
 
 TEST_F(Output, MarkdownIsForTheSummaryOfAJob) {
   const Ended ended = run({"--markdown", "-"});
-  EXPECT_THAT(ended.out, AllOf(StartsWith("| verdict | scenario |"), HasSubstr("### it: pass"),
+  EXPECT_THAT(ended.out, AllOf(StartsWith("**verdict: pass**"), HasSubstr("### it: pass"),
                                HasSubstr("hearsay run " + file_)));
 }
 

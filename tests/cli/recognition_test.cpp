@@ -81,6 +81,16 @@ TEST_F(Recognition, FindsThePortAndThePasswordOfEachNode_AndFaultsAimAtThoseNode
   EXPECT_THAT(scenario::targets_among(it.programs, 4), ElementsAre(0, 1, 2));
 }
 
+TEST_F(Recognition, SavesThePasswordOfAMountedFileAsAReference) {
+  const cli::Folder folder;
+  keys_ = "command: serve, volumes: ['" +
+          folder.write("it.conf", "# requirepass other\nrequirepass plum-and-pear\n") + ":/it.conf']";
+  answers_ = [](const Scenario& run, NodeId node, const Ask&) { return on(run, node).login.has_value(); };
+  const Scenario it = completed("redis-server");
+  EXPECT_EQ(scenario::values_of(it.programs, 2).at("password"), "plum-and-pear");
+  EXPECT_THAT(scenario::to_toml(*it.written), ::testing::Not(HasSubstr("plum")));
+}
+
 TEST_F(Recognition, FindsAPasswordBehindAVariable_AndTheBuildOfAServiceThatDoesNotRun) {
   keys_ = "command: sh -c 'redis-server --requirepass $$PW', environment: [PW=abc]";
   networks_ = "  maker: { image: 'it:latest', build: app, profiles: [never] }";

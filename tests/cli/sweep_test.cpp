@@ -54,6 +54,32 @@ class Sweep : public ::testing::Test {
   Folder folder_;
 };
 
+/// The server logs its token, and aborts.
+TEST_F(Sweep, GivesWhatCompareGivesForACrash_AndNeitherKeepsNorNeedsItsSecret) {
+  const std::string variables = folder_.write("it.env", "API_TOKEN=made-up-4711\n");
+  const std::string text = "nodes.secrets.API_TOKEN = ['" + variables + R"(']
+cluster.nodes = 2
+nodes.command = 'echo ready; echo up n0; echo up n1; sleep {life}; echo fatal: $API_TOKEN; kill -ABRT $$'
+nodes.values.life = 9
+nodes.env.API_TOKEN = '<secret:API_TOKEN>'
+nodes.port = 7000
+nodes.ready.log = 'ready'
+nodes.members = { log = '^up (.+)', gone = '^down (.+)' }
+)";
+  const std::string vary = "--vary=nodes.values.life=9999,1";
+  const Ended swept = sweep({vary, "--repeat=2", "--markdown=-"}, text);
+  EXPECT_THAT(swept.out, HasSubstr("life=1: it is worse than the reference: a new failure in 2 runs: crash"))
+      << swept.err;
+  EXPECT_EQ(hearsay({"compare", folder_.path("it.toml"), vary, "--repeat=2", "--markdown=-"}).out, swept.out);
+  EXPECT_EQ(text_of(store()).find("made-up"), std::string::npos);
+
+  std::filesystem::remove(variables);
+  EXPECT_EQ(hearsay({"report", store(), "--markdown=-"}).out, swept.out);
+  EXPECT_THAT(hearsay({"report", store(), "--csv=-"}).out,
+              ::testing::AllOf(HasSubstr(",failing_runs\r\n"), ::testing::EndsWith(",2\r\n")));
+  EXPECT_EQ(hearsay({"run", folder_.path("it.toml")}).exit_code, 64);
+}
+
 // A sweep writes the same as `compare` in each format. Only JUnit differs: it has the command that repeats a
 // row.
 TEST_F(Sweep, GivesWhatCompareGives) {

@@ -21,6 +21,7 @@ interface Recording {
   interrupted: boolean;
   expectations: { that: string; verdict: string; why: string }[];
   reasons: string[];
+  notes?: [string, string][];
   messages: Messages;
   faults: Fault[];
   node_events: [at_us: number, node: number, what: NodeEvent][];

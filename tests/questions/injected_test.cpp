@@ -12,6 +12,7 @@
 #include "results/verdict/verdict.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
+#include "tests/report/formats.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -134,11 +135,11 @@ RC_GTEST_PROP(Injected, EachFormatHasTheLossOfTheLedger, ()) {
       rate);
   RC_ASSERT(to_csv(comparison).find(fmt::format(",{},,,", rate)) != std::string::npos);
   RC_ASSERT(to_csv(comparison).find("radio") != std::string::npos);
-  RC_ASSERT(to_junit(comparison).find(fmt::format(R"("message_loss" value="{}")", rate)) !=
+  RC_ASSERT(as_junit(comparison).find(fmt::format(R"("message_loss" value="{}")", rate)) !=
             std::string::npos);
   const std::string shown = fmt::format("{:.1f}%", 100 * rate);
   RC_ASSERT(slide_of(comparison).ticks.at(0).text == shown);
-  for (const std::string& text : {to_text(comparison, {}), to_markdown(comparison),
+  for (const std::string& text : {on_terminal(comparison, {}), as_markdown(comparison),
                                   to_svg(slide_of(comparison)), to_text(result, {})}) {
     RC_ASSERT(text.find(shown) != std::string::npos);
     RC_ASSERT(text.find("radio") != std::string::npos);

@@ -17,6 +17,7 @@
 #include "runner/load.hpp"
 #include "runner/runner.hpp"
 #include "tests/questions/scripted_runner.hpp"
+#include "tests/report/formats.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -173,7 +174,7 @@ TEST_F(ServerReleases, AComparisonShowsBytesDetectionAndFalseDeaths) {
   EXPECT_THAT(column(csv, "detection_ms"), ::testing::ElementsAre("3500", "7000"));
   EXPECT_THAT(column(csv, "false_deaths"), ::testing::ElementsAre("0", ::testing::Ne("0")));
   EXPECT_EQ(nlohmann::json::parse(to_json(comparison))[1]["programs"]["figures"]["bytes"], 789);
-  EXPECT_THAT(to_text(comparison, {.width = 200}), ::testing::ContainsRegex("123.*789"));
+  EXPECT_THAT(on_terminal(comparison, {.width = 200}), ::testing::ContainsRegex("123.*789"));
 }
 
 TEST_F(ServerReleases, ABoundOnMessagesOrBytesHoldsAtItsVeryNumber) {

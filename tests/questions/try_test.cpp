@@ -326,7 +326,8 @@ TEST_F(Try, RunsAllCheapRowsFirstIfTheServerIsSlow) {
 TEST_F(Try, RunsOnlyTheChosenTests) {
   plan_ = {.subject = a_server(), .rounds = 0, .only = {"leave", "loss"}};
   const Searched trial = tried([](const Scenario& scenario) { return outcome_with(scenario); });
-  EXPECT_THAT(lines_, ElementsAre(::testing::StartsWith("+ loss"), ::testing::StartsWith("+ leave")));
+  EXPECT_THAT(lines_, ElementsAre(HasSubstr("it ran only to measure"), ::testing::StartsWith("+ loss"),
+                                  ::testing::StartsWith("+ leave")));
   EXPECT_EQ(started_.size(), 3U);
   EXPECT_EQ(trial.summary.verdict, verdict::Verdict::pass);
   EXPECT_EQ(tried([](const Scenario& scenario) {

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "results/report/test_suite.hpp"
+#include "tests/report/formats.hpp"
 #include "tests/report/results.hpp"
 
 namespace hearsay::report {
@@ -18,7 +19,7 @@ Result lossy_at_line(unsigned line) {
 }
 
 TEST(Annotations, PointAtWhatDidNotPass) {
-  EXPECT_EQ(annotations(test_suites(Results{.results = {lossy_at_line(30)}})),
+  EXPECT_EQ(as_annotations(Results{.results = {lossy_at_line(30)}}),
             "::warning file=scenarios/loss-30.toml,title=thirty percent loss::"
             "evidence: inconclusive: fault \"late\" never hit: its window never opened\n"
             "::warning file=a.toml,line=30,col=9,title=thirty percent loss::"
@@ -30,7 +31,7 @@ TEST(Annotations, PointAtWhatDidNotPass) {
 TEST(Annotations, AWarningIsOne) {
   Result result = lossy_at_line(30);
   result.judgement.expectations[1].severity = scenario::Severity::warn;
-  EXPECT_THAT(annotations(test_suites(Results{.results = {result}})),
+  EXPECT_THAT(as_annotations(Results{.results = {result}}),
               HasSubstr("::warning file=a.toml,line=31,col=9,title=thirty percent loss::"
                         "commit_latency.max <= 8s (warn): fail: "));
 }
@@ -43,7 +44,7 @@ TEST(Annotations, NoNameEndsACommandOrStartsAnother) {
   result.judgement.expectations[0].why = "100%\r\n::stop-commands::x";
   result.judgement.reasons.clear();
   result.scenario.expectations[0].where.file = "x,line=1:%0A.toml";
-  EXPECT_EQ(annotations(test_suites(Results{.results = {result}})),
+  EXPECT_EQ(as_annotations(Results{.results = {result}}),
             "::error file=x%2Cline=1%3A%250A.toml,line=30,col=9,title=a%2Cb%3A c%0A%3A%3Aerror%3A%3Ad::"
             "commit_latency.max <= 8s: fail: 100%25%0D%0A::stop-commands::x\n");
 }
@@ -59,7 +60,7 @@ TEST(Annotations, OfABadScenarioHaveItsPlaces) {
 TEST(Annotations, WhatPassesOrWasLeftOutHasNone) {
   Result result = lossy();
   result.judgement = {};
-  EXPECT_THAT(annotations(test_suites(Results{.results = {result}, .missing = {Missing{}}})), IsEmpty());
+  EXPECT_THAT(as_annotations(Results{.results = {result}, .missing = {Missing{}}}), IsEmpty());
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "results/report/test_suite.hpp"
+#include "tests/report/formats.hpp"
 #include "tests/report/results.hpp"
 #include "tests/support/junit.hpp"
 
@@ -33,12 +34,12 @@ Checks some_checks() {
   check.told = {"gossip.fanout was 3, now is 2"};
   check.show = "hearsay run it.toml";
   Missing missing{.why = "port 8000 is taken"};
-  missing.scenario.name = "other";
+  missing.scenario.file = "other";
   return {{check}, {missing}};
 }
 
 TEST(CheckText, HasWhatIsToldThenALineAChangeThenHowToSeeIt) {
-  const std::string text = to_text(some_checks(), {});
+  const std::string text = on_terminal(some_checks(), {});
   EXPECT_THAT(
       text,
       AllOf(HasSubstr("✗  thirty percent loss: a regression in 1 run\n     gossip.fanout was 3, now is 2\n"),
@@ -46,42 +47,45 @@ TEST(CheckText, HasWhatIsToldThenALineAChangeThenHowToSeeIt) {
             ::testing::ContainsRegex("commit rate +99.8% +97.1% +-2.70 pt +-0.1 pt +worse\n"),
             ::testing::ContainsRegex("p99 latency +3s +3.1s +\\+3%\n"),
             HasSubstr("Worst run   hearsay run it.toml --seed 17\n"), Not(HasSubstr("\x1b"))));
-  EXPECT_THAT(to_text(some_checks(), {.colour = true}), HasSubstr("\x1b[31mworse\x1b[0m"));
+  EXPECT_THAT(on_terminal(some_checks(), {.colour = true}), HasSubstr("\x1b[31mworse\x1b[0m"));
 }
 
 TEST(CheckText, AnUnchangedScenarioTakesOneLineAndHasNoRules) {
   Checks checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
+  checks.all[0].result.judgement = {};
   checks.all[0].changes = {{.subject = "commit_rate", .before = 0.95, .now = 0.95}};
-  EXPECT_EQ(to_text(checks, {}), "\n  ✓  thirty percent loss: no regression in 1 run\n\n");
-  EXPECT_THAT(to_text(checks, {.has_details = true}),
+  EXPECT_EQ(on_terminal(checks, {}), "\n  ✓  thirty percent loss: no regression in 1 run\n\n");
+  EXPECT_THAT(on_terminal(checks, {.has_details = true}),
               AllOf(HasSubstr("commit rate"), HasSubstr("significant")));
   EXPECT_EQ(counts_in_words(checks), "0 of 1 scenario regressed");
 }
 
 TEST(CheckText, APercentileOfMoreRunsIsShownOnlyIfItIsWorse) {
   Checks checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
+  checks.all[0].result.judgement = {};
   checks.all[0].changes = {{.subject = "commit_latency.p99",
                             .of = Change::Of::latency,
                             .before = 3e6,
                             .now = 4e6,
                             .is_of_more_runs = true,
                             .seeds = {1}}};
-  EXPECT_THAT(to_text(checks, {}), Not(HasSubstr("latency")));
+  EXPECT_THAT(on_terminal(checks, {}), Not(HasSubstr("latency")));
   checks.all[0].changes[0].worse = true;
-  EXPECT_THAT(to_text(checks, {}), AllOf(HasSubstr("p99 latency"), HasSubstr("from all of its runs")));
+  EXPECT_THAT(on_terminal(checks, {}), AllOf(HasSubstr("p99 latency"), HasSubstr("from all of its runs")));
 }
 
 TEST(CheckText, NamesCountsAndTheSlowestCommitInPlainWords) {
   Checks checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
+  checks.all[0].result.judgement = {};
   checks.all[0].changes = {
       {.subject = "commit_latency.max", .of = Change::Of::latency, .before = 3e6, .now = 2e6},
       {.subject = "missing", .of = Change::Of::count, .before = 2, .now = 1}};
-  EXPECT_THAT(to_text(checks, {}), AllOf(HasSubstr("slowest commit"), HasSubstr("missing per run")));
+  EXPECT_THAT(on_terminal(checks, {}), AllOf(HasSubstr("slowest commit"), HasSubstr("missing per run")));
 }
 
 TEST(CheckMarkdown, BeginsWithTheVerdict) {
   EXPECT_THAT(
-      to_markdown(some_checks()),
+      as_markdown(some_checks()),
       AllOf(::testing::StartsWith("**verdict: fail**. 1 of 2 scenarios regressed; 1 without a result."),
             HasSubstr("| worse |"), HasSubstr("hearsay run it.toml --seed 17")));
 }
@@ -100,7 +104,7 @@ TEST(CheckJson, IsTheResultObjectWithItsCheck) {
 }
 
 TEST(CheckJunit, HasACaseAChange) {
-  const std::string text = to_junit(some_checks());
+  const std::string text = as_junit(some_checks());
   EXPECT_THAT(hearsay::testing::junit_violations(text), IsEmpty());
   EXPECT_THAT(text, AllOf(HasSubstr("name=\"commit rate no worse\""),
                           HasSubstr("message=\"commit rate: 99.8% before, 97.1% now\""),

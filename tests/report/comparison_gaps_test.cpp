@@ -8,6 +8,7 @@
 #include <string>
 
 #include "results/report/comparison.hpp"
+#include "tests/report/formats.hpp"
 #include "tests/report/results.hpp"
 
 namespace hearsay::report {
@@ -34,12 +35,12 @@ TEST_F(ComparisonGaps, JsonAndMarkdownHaveTheErrorOfARow) {
   EXPECT_EQ(all[2]["scenario"], "third");
   EXPECT_EQ(all[2]["verdict"], "error");
   EXPECT_EQ(all[2]["error"], "port 4711 is taken");
-  EXPECT_THAT(to_markdown(comparison_), ::testing::HasSubstr("port 4711 is taken"));
+  EXPECT_THAT(as_markdown(comparison_), ::testing::HasSubstr("port 4711 is taken"));
 }
 
 TEST_F(ComparisonGaps, TextAndMarkdownHaveTheLagOfAMachineThatStoodStill) {
   comparison_.rows[0].result.outcome.lag.value().max = 47 * kSecond;
-  for (const std::string& text : {to_text(comparison_, {.width = 200}), to_markdown(comparison_)})
+  for (const std::string& text : {on_terminal(comparison_, {.width = 200}), as_markdown(comparison_)})
     EXPECT_THAT(text, ::testing::HasSubstr("47s"));
 }
 
@@ -47,7 +48,7 @@ TEST_F(ComparisonGaps, ANarrowTableKeepsTheQuantileThatIsWorse) {
   Standing& standing = comparison_.rows[1].standing.value();
   standing.is = Standing::Is::worse;
   standing.in = "commit_latency.p90";
-  const std::string text = to_text(comparison_, {.width = 60});
+  const std::string text = on_terminal(comparison_, {.width = 60});
   EXPECT_THAT(text, ::testing::HasSubstr("3.9")) << "p90 is 3.91 s";
 }
 

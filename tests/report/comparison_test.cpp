@@ -5,6 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "tests/report/formats.hpp"
 #include "tests/report/results.hpp"
 #include "tests/support/junit.hpp"
 
@@ -36,19 +37,19 @@ Comparison three() {
 }
 
 TEST(ComparisonText, ShowsOneRowASetting) {
-  const std::string text = to_text(three(), {.width = 200});
+  const std::string text = on_terminal(three(), {.width = 200});
   EXPECT_THAT(
       text, AllOf(StartsWith("\nbad wifi  gossip.fanout  message loss  commit rate"), HasSubstr("reference"),
                   HasSubstr("-25.0 (-40.0..-10.0)"), HasSubstr("worse"), Not(HasSubstr("\x1b"))));
   EXPECT_THAT(text, HasSubstr("············○·····"));
-  EXPECT_THAT(to_text(three(), {.colour = true, .width = 200}), HasSubstr("\x1b[31mworse\x1b[0m"));
+  EXPECT_THAT(on_terminal(three(), {.colour = true, .width = 200}), HasSubstr("\x1b[31mworse\x1b[0m"));
 }
 
 TEST(ComparisonText, RowsWithoutTheirReferenceStandNowhere) {
   Comparison comparison = three();
   comparison.rows.erase(comparison.rows.begin());
   comparison.rows[0].standing.reset();
-  EXPECT_THAT(to_text(comparison, {.width = 200}), Not(HasSubstr("reference  ")));
+  EXPECT_THAT(on_terminal(comparison, {.width = 200}), Not(HasSubstr("reference  ")));
   const Json all = Json::parse(to_json(comparison));
   EXPECT_EQ(all[0]["reference"], false);
   EXPECT_EQ(all[0]["versus_reference"], nullptr);
@@ -56,16 +57,16 @@ TEST(ComparisonText, RowsWithoutTheirReferenceStandNowhere) {
 
 TEST(ComparisonText, NamesScenariosWhereThereAreSeveral) {
   Comparison comparison = three();
-  EXPECT_THAT(to_text(comparison, {.width = 200}), Not(HasSubstr("thirty percent loss")));
+  EXPECT_THAT(on_terminal(comparison, {.width = 200}), Not(HasSubstr("thirty percent loss")));
   comparison.by_scenario = true;
-  EXPECT_THAT(to_text(comparison, {.width = 200}), HasSubstr("thirty percent loss"));
+  EXPECT_THAT(on_terminal(comparison, {.width = 200}), HasSubstr("thirty percent loss"));
 }
 
 TEST(ComparisonText, BearsNothing) {
-  EXPECT_THAT(to_text(Comparison{}, {.width = 200}), HasSubstr("rate"));
+  EXPECT_THAT(on_terminal(Comparison{}, {.width = 200}), HasSubstr("rate"));
   Comparison comparison;
   comparison.rows.resize(1);
-  EXPECT_THAT(to_text(comparison, {.width = 200, .has_details = true}), HasSubstr("reference"));
+  EXPECT_THAT(on_terminal(comparison, {.width = 200, .has_details = true}), HasSubstr("reference"));
 }
 
 TEST(ComparisonJson, IsTheResultObjectWithItsStanding) {
@@ -87,13 +88,13 @@ TEST(ComparisonJson, IsTheResultObjectWithItsStanding) {
 TEST(ComparisonCsv, HasOneLineARow) {
   const std::string text = to_csv(three());
   EXPECT_THAT(text, StartsWith("scenario,fault.bad wifi.probability,gossip.fanout,world,runs,"));
-  EXPECT_THAT(text, AllOf(HasSubstr(",0.5,,,,,,reference,no,0.2994011976047904,,,\r\n"),
-                          HasSubstr(",-0.4,-0.1,,,worse,no,0.2994011976047904,,,\r\n")));
+  EXPECT_THAT(text, AllOf(HasSubstr(",0.5,,,,,,reference,no,0.2994011976047904,,,,0\r\n"),
+                          HasSubstr(",-0.4,-0.1,,,worse,no,0.2994011976047904,,,,0\r\n")));
 }
 
 TEST(ComparisonMarkdown, IsATableWhoseTextIsEscaped) {
-  EXPECT_THAT(to_markdown(three()),
-              AllOf(StartsWith("| bad wifi | gossip.fanout | message loss | commit rate |"),
+  EXPECT_THAT(as_markdown(three()),
+              AllOf(HasSubstr("| bad wifi | gossip.fanout | message loss | commit rate |"),
                     HasSubstr("\n| ---: | ---: |"), HasSubstr("| a\\|b | 3 |")));
 }
 
@@ -101,7 +102,7 @@ TEST(ComparisonJunit, ARowIsASuiteThatFailsWhereItIsWorse) {
   Comparison comparison = three();
   comparison.rows[1].result.command = "hearsay compare a.toml --loss 0..30%";
   comparison.missing.push_back({.why = "cannot run here: port 8000 is taken"});
-  const std::string text = to_junit(comparison);
+  const std::string text = as_junit(comparison);
   EXPECT_THAT(hearsay::testing::junit_violations(text), ::testing::IsEmpty());
   EXPECT_THAT(text,
               AllOf(HasSubstr("name=\"thirty percent loss fault.bad wifi.probability=30% gossip.fanout=3\""),

@@ -4,6 +4,7 @@
 #include <pugixml.hpp>
 
 #include "results/report/test_suite.hpp"
+#include "tests/report/formats.hpp"
 #include "tests/report/results.hpp"
 #include "tests/support/junit.hpp"
 
@@ -23,7 +24,7 @@ class Xml {
     document_.load_buffer(text.data(), text.size());
   }
 
-  explicit Xml(const Results& results) : Xml(to_junit(results)) {}
+  explicit Xml(const Results& results) : Xml(as_junit(results)) {}
 
   std::vector<pugi::xml_node> suites() const {
     const auto found = document_.child("testsuites").children("testsuite");
@@ -177,7 +178,7 @@ TEST(Junit, WhatXmlCannotHoldIsShownByOtherMeans) {
   Result result = lossy();
   result.scenario.name = std::string("a\0b\x1B[31m\x7F\xC2\x85", 11);
   result.scenario.file = "\xFF\xC0\x80\xED\xA0\x80\xEF\xBF\xBF\xF4\x90\x80\x80\xE4\xB8";
-  const std::string text = to_junit({.results = {result}});
+  const std::string text = as_junit({.results = {result}});
   const Xml xml(text);
   EXPECT_STREQ(xml.suites().at(0).attribute("name").value(), "a\\u0000b\\u001b[31m\\u007f\\u0085");
   EXPECT_THAT(text, Not(HasSubstr("\xFF")));

@@ -1,4 +1,5 @@
 #include "results/report/limit.hpp"
+#include "tests/report/formats.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -44,12 +45,12 @@ std::string answer_to(const std::vector<verdict::Verdict>& verdicts) {
   limit.rows.clear();
   for (const verdict::Verdict verdict : verdicts)
     limit.rows.push_back({fmt::format("{}s", limit.rows.size() + 1), 3, 60, 60, verdict});
-  const std::string text = to_text(limit, {.width = 400});
+  const std::string text = on_terminal(limit, {.width = 400});
   return text.substr(text.find("\n\n") + 2);
 }
 
 TEST(LimitText, HasALineForEachRowAndTheAnswerInASentence) {
-  const std::string text = to_text(some_limit(), {.width = 200});
+  const std::string text = on_terminal(some_limit(), {.width = 200});
   EXPECT_THAT(text, AllOf(HasSubstr("300/600     50%  fails\n"), HasSubstr("60/60    100%  holds\n"),
                           HasSubstr("594/600     99%  inconclusive\n")));
   EXPECT_THAT(
@@ -78,32 +79,32 @@ TEST(LimitText, SaysWhereTheConditionHolds) {
 TEST(LimitText, NamesWhatElseHeldOnlyWhereItDid) {
   Limit limit = some_limit();
   limit.beside = {"\"crash\""};
-  EXPECT_THAT(to_text(limit, {.width = 200}),
+  EXPECT_THAT(on_terminal(limit, {.width = 200}),
               HasSubstr("\nAmong 50 nodes, with the fault \"crash\", commit_rate"));
   limit.key = "cluster.nodes";
-  EXPECT_THAT(to_text(limit, {.width = 200}), HasSubstr("\nWith the fault \"crash\", commit_rate"));
+  EXPECT_THAT(on_terminal(limit, {.width = 200}), HasSubstr("\nWith the fault \"crash\", commit_rate"));
 }
 
 TEST(LimitText, SaysHowManyVersionsNeverEntered) {
   Limit limit = some_limit();
-  EXPECT_THAT(to_text(limit, {}), Not(HasSubstr("reached no node")));
+  EXPECT_THAT(on_terminal(limit, {}), Not(HasSubstr("reached no node")));
   limit.rows.back().never_entered = 200;
-  const std::string text = to_text(limit, {});
+  const std::string text = on_terminal(limit, {});
   EXPECT_THAT(text, AllOf(HasSubstr("reached no node\n"), HasSubstr("50%              200  fails\n")));
-  EXPECT_THAT(to_text(limit, {.width = 300}), HasSubstr(" 200 of 2460 versions reached no node.\n"));
+  EXPECT_THAT(on_terminal(limit, {.width = 300}), HasSubstr(" 200 of 2460 versions reached no node.\n"));
 }
 
 TEST(LimitText, AHigherFanoutThatDoesNotHelpIsNoAdvice) {
   Limit limit = some_limit();
   limit.next->rows[1].value = "40%";
-  EXPECT_THAT(to_text(limit, {.width = 200}), HasSubstr("\nFanout 4 does not help."));
+  EXPECT_THAT(on_terminal(limit, {.width = 200}), HasSubstr("\nFanout 4 does not help."));
 }
 
 TEST(LimitText, OfAnInterruptedSearchGivesNoAnswer) {
   Limit limit = some_limit();
   limit.next.reset();
   limit.interrupted = true;
-  EXPECT_THAT(to_text(limit, {}), HasSubstr("\n\nThe search was interrupted.\n"));
+  EXPECT_THAT(on_terminal(limit, {}), HasSubstr("\n\nThe search was interrupted.\n"));
 }
 
 TEST(LimitJson, IsOneObject) {

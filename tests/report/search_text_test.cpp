@@ -83,18 +83,20 @@ TEST_F(TextOfASearch, ShowsTheWallTimeOnlyOnATerminal) {
 }
 
 TEST_F(TextOfASearch, JunitHasTheTimeOfEachTestOnce) {
-  const TestSuite suite = test_suite(
-      Tried{.summary = record::summarize(record_), .spent = {{"calm", kSecond}, {"partition", 2 * kSecond}}});
+  const TestSuite suite = test_suites(Tried{.summary = record::summarize(record_),
+                                            .spent = {{"calm", kSecond}, {"partition", 2 * kSecond}}})
+                              .front();
   EXPECT_EQ(suite.seconds, 3);
-  EXPECT_THAT(junit_xml({suite}), ::testing::AllOf(::testing::HasSubstr(R"(name="calm" time="1.000")"),
-                                                   ::testing::HasSubstr(R"(name="partition" time="2.000")")));
+  EXPECT_THAT(junit_xml({suite}, {}),
+              ::testing::AllOf(::testing::HasSubstr(R"(name="calm" time="1.000")"),
+                               ::testing::HasSubstr(R"(name="partition" time="2.000")")));
 }
 
 TEST_F(TextOfASearch, JunitHasOneCaseForEachTestWithAllOfItsWarnings) {
   record::Facts& calm = record_.tests["calm"].facts;
   calm.bugs[{Of::warning, "one"}].text = "first";
   calm.bugs[{Of::warning, "two"}].text = "second";
-  const TestSuite suite = test_suite(Tried{.summary = record::summarize(record_)});
+  const TestSuite suite = test_suites(Tried{.summary = record::summarize(record_)}).front();
   ASSERT_EQ(suite.cases.size(), 3U);
   EXPECT_EQ(suite.cases[0].end, TestCase::End::warned);
   EXPECT_EQ(suite.cases[0].message, "first; second");

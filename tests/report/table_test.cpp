@@ -11,6 +11,7 @@
 #include "results/report/check.hpp"
 #include "results/report/comparison.hpp"
 #include "results/report/limit.hpp"
+#include "tests/report/formats.hpp"
 #include "tests/report/results.hpp"
 
 namespace hearsay::report {
@@ -76,10 +77,10 @@ TEST(Table, LongCellsGoOnInTheNextLine) {
             "cellar\n");
 }
 
-TEST(Table, CutsAWordOnlyWhereItIsLongerThanItsColumn) {
+TEST(Table, RatherGetsTooWideThanCutsAValue) {
   Table table({{"", Align::left}, {"", Align::left}});
   table.add({"abcdefghijkl", "1.25..1.75"});
-  EXPECT_EQ(table.text("", 18), "abcdefgh  1.25..1.\nijkl      75\n");
+  EXPECT_EQ(table.text("", 18), "abcdefghijkl  1.25..1.75\n");
 }
 
 TEST(Table, KnowsHowWideCharactersAre) {
@@ -122,8 +123,8 @@ std::vector<std::string> texts_with(const std::string& name, const TextStyle& st
   limit.rows = {{"3s", 1}};
   Check check{.result = result, .against = "it.json"};
   check.changes = {{.subject = "lost == 0 during " + name}};
-  return {to_text(result, style), summary_table({result}, style), to_text(comparison, style),
-          to_text(limit, style), to_text(Checks{{check}}, style)};
+  return {to_text(result, style), summary_table({result}, style), on_terminal(comparison, style),
+          on_terminal(limit, style), on_terminal(Checks{{check}}, style)};
 }
 
 TEST(Screen, EveryTextFitsWhateverItsNames) {
@@ -138,7 +139,7 @@ TEST(Screen, ManyKeysFit) {
   for (const char* key : {"gossip.fanout", "gossip.rounds", "gossip.interval", "publish.interval",
                           "publish.versions", "cluster.nodes"})
     comparison.rows[0].settings.push_back({key, "100"});
-  const std::string text = to_text(comparison, {});
+  const std::string text = on_terminal(comparison, {});
   EXPECT_LE(widest_line(text), 80U) << text;
   EXPECT_THAT(text, HasSubstr("gossip."));
   EXPECT_THAT(text, HasSubstr("rounds"));

@@ -57,8 +57,9 @@ services:
   EXPECT_EQ(with_plain_secrets(again), with_plain_secrets(loaded));
 
   std::filesystem::remove_all(folder);
-  EXPECT_THAT([&] { reveal_secrets(again); },
-              ::testing::ThrowsMessage<InputError>(::testing::HasSubstr("MY_FLAGS")));
+  again = parse_toml(saved, "saved.toml");
+  EXPECT_THAT(reveal_secrets(again).at(0).what, ::testing::HasSubstr("MY_FLAGS"));
+  EXPECT_EQ(to_toml(again), saved);
 }
 
 TEST(SecretReferences, AMaskedSignatureStillNamesItsBug) {

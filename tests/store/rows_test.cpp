@@ -145,7 +145,7 @@ TEST_F(Rows, AreReadAsTheyWereWritten) {
 TEST_F(Rows, HaveTheChecksumThatTheyEverHad) {
   Store(path(), three_rows()).keep(0, all_kinds());
   EXPECT_EQ(Database(path(), Database::Access::write).text("SELECT checksum FROM results"),
-            "169da70650ae0a812bbd688d23896410");
+            "f12375fc18aac8b65df61460b3ca3180");
 }
 
 TEST_F(Rows, MayLackWhatNotEveryRunHas) {

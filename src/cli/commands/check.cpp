@@ -158,16 +158,15 @@ int judge(std::vector<Comparison>& all, const CheckOptions& options) {
   }
   const report::Conclusion conclusion = report::conclude(checks);
   exit_code = worse(exit_code, exit_code_of(conclusion));
-  options.outputs.say(annotations_of(report::test_suites(checks)));
+  options.outputs.say(annotations_of(checks, conclusion));
   const report::TextStyle style = options.outputs.style();
-  std::string told = report::to_text(checks, style);
+  std::string told = report::to_text(checks, {conclusion, style});
   if (exit_code != kPass && exit_code != kInterrupted)
     told += report::next_step("Reproduce", command_of(options), style);
   if (exit_code == kFailed && options.against.empty())
     told += report::next_step("Accept", command_of(options) + " --update", style);
   options.outputs.say(told + report::text_of_end(conclusion, stopwatch.passed(), style));
-  const auto text = [&](std::size_t format) { return report::check_formats()[format].write(checks); };
-  return worse(exit_code, options.outputs.write(text));
+  return worse(exit_code, options.outputs.write(report::check_formats(), checks, conclusion));
 }
 
 int update(const std::vector<Comparison>& all, const CheckOptions& options) {

@@ -132,10 +132,12 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
   for (std::size_t i = 0; i < variants.size(); ++i) {
     const Variant& variant = variants[i];
     auto& [outcome, exception, spent] = all[i];
+    const std::string name =
+        report::name_of_row(comparison.by_scenario ? variant.scenario.name : "", variant.settings);
     try {
       if (exception) std::rethrow_exception(exception);
       if (!outcome) {
-        comparison.missing.push_back({variant.scenario, command_of(options)});
+        comparison.missing.push_back({variant.scenario, command_of(options), "", name});
         continue;
       }
       comparison.rows.push_back(
@@ -146,7 +148,7 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
     } catch (...) {
       const Failure thrown = failure();
       complain(fmt::format("{}: {}\n", variant.scenario.file, thrown.why));
-      comparison.missing.push_back({variant.scenario, command_of(options), thrown.why});
+      comparison.missing.push_back({variant.scenario, command_of(options), thrown.why, name});
       exit_code = thrown.exit_code;
     }
   }
@@ -154,7 +156,8 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
   if (adds_runs(variants, options) && exit_code == kPass && !comparison.rows.empty() &&
       comparison.rows.front().result.outcome.runs < questions::kLooks.front())
     options.rows.outputs.say_line("the budget does not allow enough runs to compare all these rows");
-  return worse(exit_code, conclude(std::move(comparison), reference_row, options.rows, stopwatch.passed()));
+  return worse(exit_code,
+               show_comparison(std::move(comparison), reference_row, options.rows, stopwatch.passed()));
 }
 
 /// Says how much work the command may do.

@@ -101,12 +101,12 @@ int search(const LimitOptions& options) {
   runner::LocalRunner local(options.jobs, progress_line(options.quiet));
   const report::Limit limit =
       questions::search_limit(local, axis.key, rows, search, progress_line(options.quiet));
-  options.outputs.say(report::to_text(limit, options.outputs.style()));
+  const report::Conclusion conclusion = report::conclude(limit);
+  options.outputs.say(report::to_text(limit, {conclusion, options.outputs.style()}));
   if (!limit.interrupted && !limit.of_runs)
     suggest_searches(rows.front().scenario, axis.key, options.outputs);
   options.outputs.say(what_would_help(limit, options));
-  const int exit_code =
-      options.outputs.write([&](std::size_t format) { return report::limit_formats()[format].write(limit); });
+  const int exit_code = options.outputs.write(report::limit_formats(), limit, conclusion);
   return limit.interrupted ? kInterrupted : exit_code;
 }
 

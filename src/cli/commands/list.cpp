@@ -217,9 +217,9 @@ void list_formats() {
   add_all("sweep", report::comparison_formats());
   add_all("report", report::comparison_formats());
   add_all("limit", report::limit_formats());
-  for (const auto& [format, summary] : kTrialFormats) {
-    add("try", format, summary);
-    if (format != "html") add("test", format, summary);
+  for (const report::SearchFormat& format : report::search_formats()) {
+    add("try", format.name, format.summary);
+    if (format.name != "html") add("test", format.name, format.summary);
   }
   add_all("merge", report::comparison_formats());
   const Outputs out;

@@ -113,13 +113,15 @@ int merge_search(const MergeOptions& options) {
   const std::vector<record::History> histories = histories_in(nights, options.nights);
   int exit_code = kPass;
   report::Tried last;
+  report::Conclusion conclusion;
   for (const record::Night& search : searches) {
     last = {record::summarize(search.record), search.record};
+    conclusion = report::conclude(last.summary);
     const record::Identity& identity = search.record.identity;
     outputs.say(fmt::format(
         "{}: a search in {}\n\n{}{}", identity.program, shown_count(identity.shards, "shard"),
         text_of_search(search.record, outputs.style()), report::summary_of(last.summary, outputs.style())));
-    exit_code = worse(exit_code, exit_code_of(last.summary.verdict));
+    exit_code = worse(exit_code, exit_code_of(conclusion));
   }
   for (const record::History& history : histories)
     if (history.name == record::history_of(last.summary.identity.program)) last.trends = history.trends;
@@ -128,14 +130,11 @@ int merge_search(const MergeOptions& options) {
     tell_nights(nights, histories, options);
   }
   const int written = outputs.write([&](std::size_t format) {
-    const std::string_view name = report::comparison_formats()[format].name;
-    if (name == "json") return report::to_json(last);
-    if (name == "junit") return report::junit_xml({report::test_suite(last)});
-    if (name == "markdown") return report::to_markdown(last);
-    return options.nights.empty() ? page_of_search(searches.back().record, outputs.file_of(format))
-                                  : report::to_html(nights, histories, outputs.file_of(format));
+    return report::comparison_formats()[format].name == "html" && !options.nights.empty()
+               ? report::to_html(nights, histories, outputs.file_of(format))
+               : outputs.text_of(format, report::search_formats(), last, conclusion);
   });
-  outputs.say(annotations_of({report::test_suite(last)}));
+  outputs.say(annotations_of(last, conclusion));
   return worse(exit_code, written);
 }
 

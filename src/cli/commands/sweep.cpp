@@ -22,12 +22,14 @@
 #include "cli/input/load.hpp"
 #include "cli/input/notices.hpp"
 #include "cli/input/variants.hpp"
+#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/rows.hpp"
 #include "cli/runs/stored.hpp"
 #include "cli/shards/shards.hpp"
 #include "cli/shards/sweep_parts.hpp"
 #include "models/theory/commit_chance.hpp"
+#include "programs/checks/judge.hpp"
 #include "questions/changes.hpp"
 #include "questions/earlier_presets.hpp"
 #include "results/store/checksum.hpp"
@@ -139,6 +141,18 @@ class SweepWatch final : public runner::RowWatch {
   double runs_;        // to do
 };
 
+/// The signatures of earlier releases may spell out a secret. They only serve to find an entry of [[known]],
+/// so that entry takes their place.
+void remove_secrets(const scenario::Scenario& scenario, measure::Programs& programs) {
+  for (measure::Finding& finding : programs.findings) {
+    const std::string entry = checks::entry_for(finding, scenario.search);
+    finding.old_signatures.clear();
+    if (!entry.empty()) finding.old_signatures.insert(entry);
+    if (finding.old_mark) finding.old_mark = "***";
+  }
+  programs = masked_for(report::Reader::programs, std::move(programs));
+}
+
 using KeepRow = std::function<void(std::size_t row, const store::Measured& measured)>;
 
 /// Measures the rows that the store lacks: all of them, or those of the shard.
@@ -159,20 +173,22 @@ void measure_missing(const SweepOptions& options, const std::vector<Variant>& ro
   runner::Listener& listener = progress_line(options.quiet);
   SweepWatch watch(listener, own, missing.size(), runs);
   const auto keep_outcome = [&](std::size_t i, measure::Outcome outcome) {
-    keep(missing[i], {std::move(outcome), theory::commit_chance(*scenarios[i]), {program}});
+    if (outcome.programs) remove_secrets(*scenarios[i], *outcome.programs);
+    keep(missing[i],
+         {std::move(outcome), theory::commit_chance(*scenarios[i]), {program}, scenarios[i]->caveats});
   };
   runner::LocalRunner(options.jobs, listener).run_grid(scenarios, runs, keep_outcome, watch);
 }
 
-/// Returns the exit code. If `fill` throws, says why: the rows that are finished are still of use.
-int exit_code_of_filling(const std::function<void()>& fill) {
+/// If `fill` throws, says why: the rows that are finished are still of use.
+Failure try_filling(const std::function<void()>& fill) {
   try {
     fill();
-    return kPass;
+    return {kPass, ""};
   } catch (...) {
-    const Failure thrown = failure();
+    Failure thrown = failure();
     complain(thrown.why + "\n");
-    return thrown.exit_code;
+    return thrown;
   }
 }
 
@@ -191,7 +207,7 @@ int sweep_shard(const SweepOptions& options, const std::vector<Variant>& rows, c
   const Shard shard = options.shards.shard.value();
   store::PartFile part(options.store, store::with_mark(plan, {shard, maker_of_rows(rows, plan.program)}));
   options.rows.outputs.say_line(headline(plan, rows));
-  const int filled = exit_code_of_filling([&] {
+  const Failure filled = try_filling([&] {
     measure_missing(
         options, rows, part.store(), plan.program, [&](std::size_t row, const store::Measured& measured) {
           if (measured.outcome.programs && measured.outcome.lag && rows[row].scenario.programs.time != "real")
@@ -209,15 +225,15 @@ int sweep_shard(const SweepOptions& options, const std::vector<Variant>& rows, c
     if (part.store().has(shard.piece(own))) ++finished;
   options.rows.outputs.say_line(
       fmt::format("part {}: {} of its {} rows are in {}", to_string(shard), finished, own, options.store));
-  const int shown = options.rows.outputs.any() ? show(part.store(), rows, 0, options.rows) : kPass;
-  return worse(filled == kPass && finished < own ? kInterrupted : filled, shown);
+  const int shown =
+      options.rows.outputs.any() ? show(part.store(), rows, 0, options.rows, filled.why) : kPass;
+  return worse(filled.exit_code == kPass && finished < own ? kInterrupted : filled.exit_code, shown);
 }
 
-/// Returns the exit code.
-int fill_store(const SweepOptions& options, const std::vector<Variant>& rows, store::Store& store,
-               const std::string& program) {
-  if (store.finished() == rows.size()) return kPass;
-  const int filled = exit_code_of_filling([&] {
+Failure fill_store(const SweepOptions& options, const std::vector<Variant>& rows, store::Store& store,
+                   const std::string& program) {
+  if (store.finished() == rows.size()) return {kPass, ""};
+  const Failure filled = try_filling([&] {
     if (!options.shards.on_slurm)
       return measure_missing(
           options, rows, store, program,
@@ -226,7 +242,7 @@ int fill_store(const SweepOptions& options, const std::vector<Variant>& rows, st
                     maker_of_rows(rows, program)},
                    rows, store, options.shards, options.quiet);
   });
-  return filled == kPass && store.finished() < rows.size() ? kInterrupted : filled;
+  return filled.exit_code == kPass && store.finished() < rows.size() ? Failure{kInterrupted, ""} : filled;
 }
 
 std::vector<Variant> read_rows(const SweepOptions& options) {
@@ -296,8 +312,8 @@ int sweep(const SweepOptions& options, const std::string& program) {
                      " is of another release; continue it without --on, or use another --store");
   if (has_rows_of_the_first_release(store))
     for (Variant& row : rows) questions::set_retry_as_at_first(row.scenario);
-  const int filled = fill_store(options, rows, store, program);
-  return worse(filled, show(store, rows, reference, options.rows));
+  const Failure filled = fill_store(options, rows, store, program);
+  return worse(filled.exit_code, show(store, rows, reference, options.rows, filled.why));
 }
 
 }  // namespace

@@ -63,6 +63,7 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
     scenarios.push_back(text ? runner::load_text(*text, file, settings)
                              : scenario::read(file, known_with_servers(), settings));
     runner::validate(scenarios.back());
+    if (!scenarios.back().missing_secrets.empty()) throw InputError(scenarios.back().missing_secrets);
     note_secrets(scenarios.back());
     tell_of_other_environment(file);
     if (scenario::has_containers(scenarios.back().programs)) return;

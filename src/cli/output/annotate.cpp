@@ -5,21 +5,12 @@
 
 #include "base/errors.hpp"
 #include "cli/exit_code.hpp"
-#include "cli/output/secrets.hpp"
-#include "results/report/masking.hpp"
 
 namespace hearsay::cli {
-namespace {
 
 bool in_github_actions() {
   const char* told = std::getenv("GITHUB_ACTIONS");
   return told != nullptr && *told != '\0' && std::string_view(told) != "false";
-}
-
-}  // namespace
-
-Verbatim annotations_of(const std::vector<report::TestSuite>& suites) {
-  return {in_github_actions() ? report::masked(report::annotations(suites), noted_secrets()) : ""};
 }
 
 Verbatim annotations_of_failure() {
@@ -29,7 +20,7 @@ Verbatim annotations_of_failure() {
   } catch (const InputError& error) {
     return {report::annotations(error)};
   } catch (...) {
-    return {report::annotation(report::masked(failure().why, noted_secrets()))};
+    return {report::annotation(masked_for(report::Reader::people, failure().why))};
   }
 }
 

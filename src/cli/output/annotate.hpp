@@ -4,13 +4,21 @@
 
 #include <vector>
 
+#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "results/report/test_suite.hpp"
 
 namespace hearsay::cli {
 
+bool in_github_actions();
+
 /// Whole lines. Print them together with the text for people.
-Verbatim annotations_of(const std::vector<report::TestSuite>& suites);
+template <typename Subject>
+Verbatim annotations_of(const Subject& subject, const report::Conclusion& conclusion) {
+  return {in_github_actions()
+              ? report::write_masked(report::kAnnotations<Subject>, subject, {conclusion}, noted_secrets())
+              : ""};
+}
 
 /// The same for the exception that is being handled.
 Verbatim annotations_of_failure();

@@ -30,7 +30,6 @@
 #include "results/report/journal.hpp"
 #include "results/report/layout.hpp"
 #include "results/report/markdown.hpp"
-#include "results/report/masking.hpp"
 #include "results/verdict/failure.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/counting.hpp"
@@ -46,7 +45,7 @@ namespace {
 std::string scenario_with_story(const record::Example& failure) {
   std::string story;
   std::istringstream lines(
-      report::masked(fmt::format("{}", fmt::join(failure.story, "\n")), noted_secrets()));
+      masked_for(report::Reader::people, fmt::format("{}", fmt::join(failure.story, "\n"))));
   for (std::string line; std::getline(lines, line);) story += "# " + printable(line) + '\n';
   return story + (story.empty() ? "" : "\n") + failure.scenario;
 }
@@ -186,7 +185,7 @@ measure::Effort keep_run(const std::string& folder, const std::string& toml, con
   files["history.jsonl"] = journal.history;
   if (!journal.pcap.empty()) files["traffic.pcap"] = journal.pcap;
   files[kEnvironmentFile] = digest_of_environment();
-  files["result.json"] = report::masked_json(report::to_json({result}), noted_secrets());
+  files["result.json"] = report::to_json({masked_for(report::Reader::programs, result)});
   files["page.html"] = page_of(result, recorded);
   fill_own_folder(folder, std::move(files));
   if (!journal.is_whole)
@@ -195,21 +194,9 @@ measure::Effort keep_run(const std::string& folder, const std::string& toml, con
   return effort;
 }
 
-std::string page_of_search(const record::Record& search, const std::string& path) {
-  const record::Nights one = {{{search}}};
-  return report::masked(report::to_html(one, record::histories_of(one), path), noted_secrets());
-}
-
-std::string TrialOutputs::in_format(const report::Tried& tried, std::size_t format) const {
-  return format == 0   ? report::to_json(tried)
-         : format == 1 ? report::junit_xml({report::test_suite(tried)})
-         : format == 2 ? report::to_markdown(tried)
-                       : page_of_search(tried.record.value(), file_of(format));
-}
-
 void TrialOutputs::add_all_to(CLI::App& command, bool has_page) {
-  for (const auto& [format, summary] : kTrialFormats)
-    if (has_page || format != "html") add_to(command, format, summary);
+  for (const report::SearchFormat& format : report::search_formats())
+    if (has_page || format.name != "html") add_to(command, format.name, format.summary);
   if (has_page)
     add_details_to(
         command,
@@ -285,15 +272,19 @@ void TrialOutputs::keep_warnings(std::map<record::Item, record::Example>& exampl
 
 void TrialOutputs::save(report::Tried tried) const {
   mind_interruption(tried);
-  write([&](std::size_t format) { return is_regular(format) ? in_format(tried, format) : ""; });
+  const report::Conclusion conclusion = report::conclude(tried.summary);
+  write([&](std::size_t format) {
+    return is_regular(format) ? text_of(format, report::search_formats(), tried, conclusion) : "";
+  });
 }
 
 int TrialOutputs::conclude(report::Tried tried) const {
   mind_interruption(tried);
-  const int written = write([&](std::size_t format) { return in_format(tried, format); });
-  say(annotations_of({report::test_suite(tried)}));
+  const report::Conclusion conclusion = report::conclude(tried.summary);
+  const int written = write(report::search_formats(), tried, conclusion);
+  say(annotations_of(tried, conclusion));
   if (runner::interrupted()) return kInterrupted;
-  return worse(exit_code_of(tried.summary.verdict), written);
+  return worse(exit_code_of(conclusion), written);
 }
 
 }  // namespace hearsay::cli

@@ -24,13 +24,6 @@ inline constexpr const char* kScenarioFile = "scenario.toml";
 inline constexpr const char* kEndingOfOriginal = ".orig";
 inline constexpr const char* kUsualFolder = "hearsay-failure";
 
-/// The formats of `try`, each with its summary. `test` lacks the last one.
-inline constexpr auto kTrialFormats = std::to_array<std::pair<std::string_view, std::string_view>>(
-    {{"json", "the tests, the verdict and the failures as JSON"},
-     {"junit", "JUnit XML, with one case for each test"},
-     {"markdown", "the tests and the timeline of each failure, for the summary of a CI job"},
-     {"html", "a page with the failures, the properties that held, and what was tested"}});
-
 /// What shrinking has shown of a failure.
 struct Shrinking {
   std::string original = {};  ///< The scenario before shrinking. It is empty if there was none.
@@ -60,9 +53,6 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
 measure::Effort keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
                          const Recorded& recorded, const record::Example& told = {},
                          const Shrinking& shrinking = {});
-
-/// The page of one search, for the file `path`.
-std::string page_of_search(const record::Record& search, const std::string& path);
 
 /// What `try` and `test` write besides their text.
 class TrialOutputs : public Outputs {
@@ -97,8 +87,6 @@ class TrialOutputs : public Outputs {
   void save(report::Tried tried) const;
 
  private:
-  std::string in_format(const report::Tried& tried, std::size_t format) const;
-
   std::string folder_ = kUsualFolder;
 };
 

@@ -19,9 +19,7 @@
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/precious.hpp"
-#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
-#include "results/report/masking.hpp"
 #include "results/report/table.hpp"
 #include "runner/interrupt.hpp"
 
@@ -183,9 +181,7 @@ int Outputs::write(const std::function<std::string(std::size_t)>& text) const {
     std::string written = text(i);
     if (written.empty()) continue;  // nothing was measured, so an earlier file is worth more
     has_written_ = true;
-    if (formats_[i] == "json") written = report::masked_json(std::move(written), noted_secrets());
-    if (formats_[i] == "junit" || formats_[i] == "markdown")
-      written = report::masked(std::move(written), noted_secrets());
+
     if (files_[i] == kStdout) {
       print(Verbatim{std::move(written)});
     } else if (const std::string wrong = write_file(files_[i], written); !wrong.empty()) {
@@ -203,16 +199,16 @@ int Outputs::reporting_errors(const std::vector<std::string>& inputs,
   const Failure failed = failure();
   if (has_written_ || failed.exit_code == kBadUsage || failed.exit_code == kInterrupted) throw;
   check(inputs);
-  report::Missing missing = {.why = report::masked(failed.why, noted_secrets())};
+  report::Missing missing = {.why = masked_for(report::Reader::people, failed.why)};
   missing.scenario.file = missing.scenario.name = inputs.empty() ? "" : inputs.front();
-  const report::Results results = {{}, {missing}};
+  const report::Results results = {{}, {masked_for(report::Reader::people, missing)}};
+  const report::Conclusion conclusion = report::conclude(results);
   write([&](std::size_t format) {
     const std::string& name = formats_[format];
-    return name == "json"       ? report::to_json(missing)
-           : name == "junit"    ? report::to_junit(results)
-           : name == "markdown" ? report::to_markdown(results)
-           : name == "html"     ? report::index_page(results, {}, "")
-                                : "";
+    return name == "json"   ? report::to_json(missing)
+           : name == "html" ? report::index_page(results, {}, {conclusion})
+           : name == "csv"  ? ""
+                            : text_of(format, report::formats(), results, conclusion);
   });
   throw;
 }

@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include <algorithm>
 #include <cstdio>
 #include <deque>
 #include <functional>
@@ -10,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "results/report/report.hpp"
 
@@ -65,10 +67,26 @@ class Outputs {
   /// Opens the file of the trace, and empties it. Throws CannotRun.
   File open_trace() const;
 
-  /// Writes all formats that were asked for, and masks the secrets in JSON, JUnit and Markdown. `text`
-  /// returns the text of a format, given its index. If a file cannot be written, says so, writes the others,
-  /// and returns kCannotRun.
+  /// Returns the text of the format with this index, without secrets. It is empty if `table` lacks that
+  /// format.
+  template <typename Subject>
+  std::string text_of(std::size_t format, const std::vector<report::FormatOf<Subject>>& table,
+                      const Subject& subject, const report::Conclusion& conclusion) const {
+    const auto found = std::ranges::find(table, formats_[format], &report::FormatOf<Subject>::name);
+    return found == table.end() ? ""
+                                : report::write_masked(*found, subject, {conclusion, style(), files_[format]},
+                                                       noted_secrets());
+  }
+
+  /// Writes all formats that were asked for. `text` returns the text of a format, given its index. If a file
+  /// cannot be written, says so, writes the others, and returns kCannotRun.
   int write(const std::function<std::string(std::size_t)>& text) const;
+
+  template <typename Subject>
+  int write(const std::vector<report::FormatOf<Subject>>& table, const Subject& subject,
+            const report::Conclusion& conclusion) const {
+    return write([&](std::size_t format) { return text_of(format, table, subject, conclusion); });
+  }
 
   /// Runs a command, and returns its exit code. If it cannot run, its summaries say so, and the exception
   /// goes on. So no older report stands in for it. `inputs` are the files or the words that the user has

@@ -1,6 +1,7 @@
 #include "cli/output/secrets.hpp"
 
 #include <algorithm>
+#include <mutex>
 
 #include "scenario/secrets.hpp"
 
@@ -15,6 +16,8 @@ std::vector<std::string>& secrets_of_command() {
 }  // namespace
 
 void note_secrets(const scenario::Scenario& scenario) {
+  static std::mutex mutex;
+  const std::scoped_lock lock(mutex);
   std::vector<std::string>& all = secrets_of_command();
   for (std::string& secret : scenario::secrets_of(scenario))
     if (std::ranges::count(all, secret) == 0) all.push_back(std::move(secret));

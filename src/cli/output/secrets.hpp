@@ -4,14 +4,21 @@
 #include <string>
 #include <vector>
 
+#include "results/report/masking.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::cli {
 
-/// Call this before there are threads.
+/// Several threads may call this, but none may read the secrets meanwhile.
 void note_secrets(const scenario::Scenario& scenario);
 
 /// Longer ones come first.
 const std::vector<std::string>& noted_secrets();
+
+/// Returns a sentence or a result without the noted secrets.
+template <typename Value>
+Value masked_for(report::Reader reader, Value value) {
+  return report::Masking(noted_secrets(), reader).masked(std::move(value));
+}
 
 }  // namespace hearsay::cli

@@ -13,7 +13,6 @@
 #include "cli/output/annotate.hpp"
 #include "cli/print.hpp"
 #include "questions/standing.hpp"
-#include "results/report/layout.hpp"
 #include "results/report/notes_text.hpp"
 #include "results/report/test_suite.hpp"
 #include "results/verdict/verdict.hpp"
@@ -33,23 +32,6 @@ bool has_names(const Variant& variant, const std::vector<std::string>& asked) {
   return std::all_of(asked.begin(), asked.end(), [&](const std::string& name) {
     return std::find(own.begin(), own.end(), name) != own.end();
   });
-}
-
-std::string settings_of(const report::Row& row) {
-  std::string text = row.result.scenario.file;
-  for (const Setting& setting : row.settings) text += fmt::format(", {}={}", setting.key, setting.value);
-  return text;
-}
-
-int tell_bugs(const report::Comparison& comparison) {
-  int exit_code = kPass;
-  for (const report::Row& row : comparison.rows) {
-    for (const std::string& bug : row.result.judgement.bugs) {
-      complain(fmt::format("{}: {}\n", settings_of(row), bug));
-      exit_code = kBug;
-    }
-  }
-  return exit_code;
 }
 
 }  // namespace
@@ -80,7 +62,8 @@ void RowOptions::add_to(CLI::App& command) {
                    "may be worse, but not significantly. Without --gate, rows do not change the exit code");
   for (const report::ComparisonFormat& format : report::comparison_formats())
     outputs.add_to(command, format.name, format.summary);
-  outputs.add_details_to(command, "Also print the rules of the statistics");
+  outputs.add_details_to(command,
+                         "Also print the rules of the statistics, and write all columns in Markdown");
 }
 
 std::string RowOptions::judging() const {
@@ -114,8 +97,8 @@ report::Row row_of(const Variant& variant, measure::Outcome outcome, std::option
           .theory = theory};
 }
 
-int conclude(report::Comparison comparison, std::optional<std::size_t> reference, const RowOptions& options,
-             std::optional<Duration> spent) {
+int show_comparison(report::Comparison comparison, std::optional<std::size_t> reference,
+                    const RowOptions& options, std::optional<Duration> spent) {
   if (reference) questions::set_against(comparison, *reference);
   if (comparison.missing.empty() && options.outputs.any())
     questions::mark_winner(comparison);  // only files show it
@@ -128,16 +111,9 @@ int conclude(report::Comparison comparison, std::optional<std::size_t> reference
   comparison.has_gate = options.gate;
   const report::Conclusion conclusion = report::conclude(comparison);
   const report::TextStyle style = options.outputs.style();
-  options.outputs.say(report::to_text(comparison, style));
-  const auto text = [&](std::size_t format) {
-    return report::comparison_formats()[format].write(comparison);
-  };
-  const int exit_code = worse(tell_bugs(comparison), options.outputs.write(text));
-  if (options.gate) {
-    for (const std::string& line : report::gate_failures(comparison)) options.outputs.say_line(line);
-    options.outputs.say(annotations_of(report::test_suites(comparison)));
-    options.outputs.say(report::commands_for_worst_runs(comparison, style));
-  }
+  options.outputs.say(report::to_text(comparison, {conclusion, style}));
+  const int exit_code = options.outputs.write(report::comparison_formats(), comparison, conclusion);
+  if (options.gate) options.outputs.say(annotations_of(comparison, conclusion));
   options.outputs.say(report::text_of_end(conclusion, spent, style));
   return worse(exit_code, exit_code_of(conclusion));
 }

@@ -59,7 +59,7 @@ report::Row row_of(const Variant& variant, measure::Outcome outcome, std::option
 
 /// Compares the rows with the reference, and prints and writes the results. `reference` is its index, or
 /// nothing if it has not been measured. Returns the worst exit code of bugs found, of writing, and of --gate.
-int conclude(report::Comparison comparison, std::optional<std::size_t> reference, const RowOptions& options,
-             std::optional<Duration> spent = {});
+int show_comparison(report::Comparison comparison, std::optional<std::size_t> reference,
+                    const RowOptions& options, std::optional<Duration> spent = {});
 
 }  // namespace hearsay::cli

@@ -13,6 +13,7 @@
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
+#include "cli/output/secrets.hpp"
 #include "questions/earlier_presets.hpp"
 #include "runner/at_once.hpp"
 
@@ -76,6 +77,8 @@ std::string command_from_here(const store::Plan& plan) {
 report::Row row_of_stored(store::Measured measured, const store::Plan& plan, const Variant& variant) {
   report::Row row = row_of(variant, std::move(measured.outcome), measured.theory, command_from_here(plan));
   row.method = measured.origin.method;
+  row.has_signatures = measured.has_details;
+  if (measured.has_details) row.result.scenario.caveats = std::move(measured.caveats);
   for (scenario::Expectation& expectation : row.result.scenario.expectations) expectation.where = {plan.file};
   return row;
 }
@@ -98,19 +101,21 @@ std::vector<report::Row> rows_of_stored(store::Store& store, std::span<const std
 }  // namespace
 
 int show(store::Store& store, const std::vector<Variant>& rows, std::size_t reference,
-         const RowOptions& options) {
+         const RowOptions& options, const std::string& error) {
   report::Comparison comparison;
   std::vector<std::size_t> finished;
   for (std::size_t row = 0; row < rows.size(); ++row) {
     if (store.has(row))
       finished.push_back(row);
     else
-      comparison.missing.push_back({rows[row].scenario, command_from_here(store.plan())});
+      comparison.missing.push_back({rows[row].scenario, command_from_here(store.plan()),
+                                    comparison.missing.empty() ? error : "",
+                                    report::name_of_row("", rows[row].settings)});
   }
   comparison.rows = rows_of_stored(store, finished, rows);
   const auto found = std::find(finished.begin(), finished.end(), reference);
   const auto reference_row = found == finished.end() ? std::nullopt : std::optional(found - finished.begin());
-  const int exit_code = conclude(std::move(comparison), reference_row, options);
+  const int exit_code = show_comparison(std::move(comparison), reference_row, options);
   if (finished.size() == rows.size()) return exit_code;
   options.outputs.say(fmt::format("{} of {} rows are finished; to continue: {}\n", finished.size(),
                                   rows.size(), command_from_here(store.plan())));
@@ -120,6 +125,7 @@ int show(store::Store& store, const std::vector<Variant>& rows, std::size_t refe
 int show_store(const std::string& path, const RowOptions& options, const std::string& program) {
   store::Store store(path);
   std::vector<Variant> rows = variants_of_text(store.plan().scenario, store.plan().file, store.plan().rows);
+  for (const Variant& row : rows) note_secrets(row.scenario);
   const std::size_t reference = reference_of(rows, options.reference);
   options.outputs.say_line(headline(store.plan(), rows));
   for (const std::string& line : other_origins(store, program)) options.outputs.say_line(line);

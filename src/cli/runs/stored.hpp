@@ -28,9 +28,10 @@ std::vector<std::string> other_origins(store::Store& store, const std::string& p
 
 /// Prints and writes the finished rows of a store, as `compare` does. `reference` is the index of
 /// the row that the others are compared with. If rows are missing, says how to go on. The same store always
-/// gives the same text. Returns the exit code. Throws InputError if results are damaged.
+/// gives the same text. Returns the exit code. Throws InputError if results are damaged. `error` has ended
+/// the sweep.
 int show(store::Store& store, const std::vector<Variant>& rows, std::size_t reference,
-         const RowOptions& options);
+         const RowOptions& options, const std::string& error = "");
 
 /// Opens a store, and shows it with its headline. `program` is this Hearsay's version.
 int show_store(const std::string& path, const RowOptions& options, const std::string& program);

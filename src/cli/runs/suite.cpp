@@ -86,14 +86,18 @@ class Suite {
     if (all_.several || (options_.quiet && !all_.results.empty()))
       options_.outputs.say("\n" +
                            report::summary_table(all_.results, options_.outputs.style(), all_.missing));
+    if (options_.quiet && !all_.results.empty())
+      options_.outputs.say(report::text_of_notes(conclusion.notes, options_.outputs.style()));
     if (const std::string note = options_.note_on_subfolders(); !note.empty())
       options_.outputs.say_line(note);
-    const std::string page = evidence_.finish(all_);
+    const std::string page = evidence_.finish(all_, conclusion);
     const auto text = [&](std::size_t format) {
-      return format < report::formats().size() ? report::formats()[format].write(all_) : page;
+      return format < report::formats().size()
+                 ? options_.outputs.text_of(format, report::formats(), all_, conclusion)
+                 : page;
     };
     exit_code_ = worse(exit_code_, options_.outputs.write(text));
-    options_.outputs.say(annotations_of(report::test_suites(all_)));
+    options_.outputs.say(annotations_of(all_, conclusion));
     tell_end(conclusion);
     return exit_code_;
   }

@@ -9,7 +9,6 @@
 #include "cli/output/own_folder.hpp"
 #include "cli/output/secrets.hpp"
 #include "results/report/layout.hpp"
-#include "results/report/masking.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
 
@@ -103,14 +102,15 @@ void SuiteEvidence::add_error(const scenario::Scenario& scenario, const std::str
       (!is_suite_ && !kept_files_.empty()))
     return;
   fill_own_folder(is_suite_ ? subfolder_of_run(options_.keep, unique_name(scenario)) : options_.keep,
-                  {{"error.txt", report::masked(why, noted_secrets()) + '\n'}});
+                  {{"error.txt", masked_for(report::Reader::people, why) + '\n'}});
 } catch (const CannotRun& error) {
   complain(fmt::format("{}\n", error.what()));
 }
 
-std::string SuiteEvidence::finish(const report::Results& results) {
+std::string SuiteEvidence::finish(const report::Results& results, const report::Conclusion& conclusion) {
   const auto index_at = [&](const std::string& path, const auto& files) {
-    return report::masked(report::index_page(results, files, path), noted_secrets());
+    return report::index_page(results, files,
+                              masked_for(report::Reader::people, report::WriteContext{conclusion, {}, path}));
   };
   if (is_suite_ && has_programs_ && !options_.keep.empty())
     fill_own_folder(options_.keep, {{"index.html", index_at(options_.keep + "/index.html", kept_files_)}});

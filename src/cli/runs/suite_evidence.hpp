@@ -26,7 +26,7 @@ class SuiteEvidence {
   void add_error(const scenario::Scenario& scenario, const std::string& why);
 
   /// Writes the pages of a suite, and returns the text for --html.
-  std::string finish(const report::Results& results);
+  std::string finish(const report::Results& results, const report::Conclusion& conclusion);
 
   /// Returns the lines that lead to the folders that were filled.
   const std::string& next_steps() const { return next_steps_; }

@@ -21,7 +21,6 @@
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "results/record/files.hpp"
-#include "results/report/masking.hpp"
 #include "results/report/table.hpp"
 #include "results/report/tried.hpp"
 #include "runner/slurm.hpp"
@@ -144,7 +143,7 @@ void open_search(record::Record& search, const std::string& path) {
 record::Record save_search(record::Record search, const std::string& path) {
   const FolderLock lock(path);
   if (!holds_nothing(path)) take_parts(search, path);
-  write_json(path, report::masked_json(record::to_json(search), noted_secrets()));
+  write_json(path, record::to_json(masked_for(report::Reader::programs, search)));
   return search;
 }
 

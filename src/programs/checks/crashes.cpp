@@ -77,9 +77,9 @@ class Crashes final : public Check {
       const auto ends_mark = [&](const std::string& line) { return other.mark.ends_with(line); };
       const auto has_mark = [&](std::string_view line) { return line.find(other.mark) != line.npos; };
       if (other.figure == kForbidden && std::ranges::any_of(reported, ends_mark))
-        other.part_of = {kCrashes, crash.node};
+        other.part_of.emplace(kCrashes, crash.node);
       if (other.figure == kViolations && may_have_trace(ending) && std::ranges::any_of(own, has_mark))
-        crash.part_of = {kViolations, crash.node};
+        crash.part_of.emplace(kViolations, crash.node);
     }
   }
 

@@ -177,7 +177,7 @@ void name_deadlocks(const scenario::Scenario& scenario, const std::vector<Silent
   for (measure::Finding& symptom : found.findings) {
     if (!failing.contains(symptom.figure) || symptom.ending) continue;
     for (const history::Excuse* cause : excuses_for(symptom, blocked)) {
-      symptom.part_of = {kCrashes, cause->node.value()};
+      symptom.part_of.emplace(kCrashes, cause->node.value());
       entries[static_cast<std::size_t>(cause - blocked.data())].insert(
           entry_for_symptom(symptom, scenario.search));
     }

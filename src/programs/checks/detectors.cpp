@@ -185,7 +185,7 @@ class Detectors final : public Check {
 
   /// An older release may have seen only the part, so an entry for that accepts the report.
   static void adopt(measure::Finding& report, measure::Finding& part) {
-    part.part_of = {kReports, part.node};
+    part.part_of.emplace(kReports, part.node);
     report.old_signatures.insert(old_signature_of(part));
     report.old_signatures.insert(part.old_signatures.begin(), part.old_signatures.end());
   }

@@ -116,7 +116,7 @@ class NewWrites final : public Check {
         .node = writer,
         .scope = scope()};
     // If lost versions fail, or are known, a node that lacks them has this failure already.
-    finding.part_of = {kMissing, readers.front()};
+    finding.part_of.emplace(kMissing, readers.front());
     return calm_ ? finding : without_faults(finding);
   }
 

@@ -147,6 +147,7 @@ void FixedRows::aim(std::span<Row> rows) {
     if (!row.races_detection || tester_.has_stopped_here()) continue;
     if (death_) {
       death_->test.budget = tester_.budget_by_time(*death_);
+      if (!tester_.plan.has(death_->name)) recorder_.leave_uncounted(death_->name);
       if (const std::optional<Confirmed> run = tester_.confirmer.test(*death_, Purpose::fixed_test))
         note_detection(run->before_wait);
     }
@@ -208,7 +209,10 @@ std::optional<measure::Outcome> FixedRows::run_calm(const Row& row) {
     give_up(row, outcome);
     return {};
   }
-  if (!tester_.plan.has(row.name) && calm.bugs.empty()) return outcome;
+  if (!tester_.plan.has(row.name) && calm.bugs.empty()) {
+    recorder_.leave_uncounted(row.name);
+    return outcome;
+  }
   const record::Test test = judge(*confirmed);
   if (const std::string waste = waste_in(row, outcome);
       !waste.empty() && !subject_.server() && trial_.first_new() == nullptr)

@@ -20,7 +20,15 @@ void Recorder::plan(const std::vector<std::string>& tests) {
 }
 
 void Recorder::leave_out(const std::string& test) {
-  record_.tests[test].text = "not run: --only leaves it out";
+  if (record::Test& own = record_.tests[test]; own.end == record::Test::End::not_run)
+    own.text = "not run: --only leaves it out";
+}
+
+void Recorder::leave_uncounted(const std::string& test) {
+  record::Test& own = record_.tests[test];
+  if (own.end != record::Test::End::not_run) return;
+  own.end = record::Test::End::untested;
+  own.text = "not chosen; it ran only to measure the program";
 }
 
 void Recorder::want(const record::Item& item, const record::Wanted& wanted) {

@@ -29,6 +29,9 @@ class Recorder {
 
   /// Notes that the user has not chosen a planned test.
   void leave_out(const std::string& test);
+
+  /// Notes that a test has run, although the plan leaves it out.
+  void leave_uncounted(const std::string& test);
   void want(const record::Item& item, const record::Wanted& wanted);
   void set_conditions(const std::string& conditions) { record_.conditions = conditions; }
   void set_pairs(std::uint64_t pairs) { record_.pairs = pairs; }

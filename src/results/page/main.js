@@ -10,6 +10,7 @@ import { listenToHands } from './hands.js';
 import { keysOf, lifeOfKey } from './keys.js';
 import { connect, liveNow } from './live.js';
 import { keepUp } from './present.js';
+import { showNotes } from './notes.js';
 import { showRecipe } from './recipe.js';
 import { embeddedRecording, runOf } from './recording.js';
 import { discInWords, fate, momentSentence, presentSentence } from './sentences.js';
@@ -24,6 +25,7 @@ let said = '';
 function showWords() {
   said = '';
   showHeading();
+  showNotes(stage.run);
   showRecipe(stage.run);
   showLegend();
   showStory();

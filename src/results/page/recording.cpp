@@ -6,6 +6,7 @@
 #include "faults/played.hpp"
 #include "results/page/objects.hpp"
 #include "results/page/traffic.hpp"
+#include "results/report/notes_text.hpp"
 #include "results/report/result_object.hpp"
 #include "scenario/secrets.hpp"
 
@@ -121,6 +122,10 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   recording["interrupted"] = run.interrupted;
   recording["expectations"] = report::array_of(judged.judgement.expectations, judged_object);
   recording["reasons"] = judged.judgement.reasons;
+  recording["notes"] =
+      report::array_of(report::merge_notes({}, report::notes_of(judged)), [](const report::Note& note) {
+        return Json::array({report::mark_of(note.level), note.sentence()});
+      });
   recording["messages"] = account(run.messages);
   recording["faults"] = fault_objects(faults, run.faults, run.seed, run.nodes, run.duration);
   const measure::Journal* const journal = run.programs ? run.programs->journal.get() : nullptr;

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <concepts>
 #include <cstdint>
+#include <limits>
 #include <span>
 #include <stdexcept>
 #include <string>
@@ -25,6 +26,9 @@ using Json = nlohmann::json;
 
 /// No sum of the counts in a file overflows if none is greater than this.
 inline constexpr std::uint64_t kMostCount = 100'000'000'000'000;
+
+/// A field with this limit takes each value of its type, also a negative one.
+inline constexpr std::uint64_t kAnyNumber = std::numeric_limits<std::uint64_t>::max();
 
 /// It says what is wrong with a value, and which keys lead to it.
 struct Damage : std::runtime_error {
@@ -114,6 +118,16 @@ void for_each_in(const Json& object, const char* key, Act act) {
 template <typename Value>
 Value field_in(const Json& object, const char* key, std::uint64_t most = kMostCount);
 
+/// Reads the declared fields of a struct. Its other members stay as they are. Throws Damage.
+template <typename Struct>
+void read_fields(const Json& json, Struct& value) {
+  const auto read = [&]<typename Member>(const Field<Struct, Member>& field) {
+    if (!field.may_lack || json.contains(field.key))
+      value.*field.member = field_in<Member>(json, field.key, field.most);
+  };
+  std::apply([&](const auto&... field) { (read(field), ...); }, Declared<Struct>::kFields);
+}
+
 /// Throws Damage unless the JSON is such a value.
 template <typename Value>
 Value value_in(const Json& json, std::uint64_t most = kMostCount) {
@@ -122,7 +136,9 @@ Value value_in(const Json& json, std::uint64_t most = kMostCount) {
     expect(json.is_boolean(), json, "neither true nor false");
     value = json.get<bool>();
   } else if constexpr (std::is_integral_v<Value>) {
-    if (!json.is_number_unsigned() || json.get<std::uint64_t>() > most)
+    if (!(std::is_signed_v<Value> && most == kAnyNumber ? json.is_number_integer()
+                                                        : json.is_number_unsigned()) ||
+        json.get<std::uint64_t>() > most)
       expect(false, json, fmt::format("no number from 0 to {}", most));
     value = json.get<Value>();
   } else if constexpr (std::same_as<Value, std::string>) {
@@ -148,11 +164,7 @@ Value value_in(const Json& json, std::uint64_t most = kMostCount) {
     expect(json.is_array(), json, "no list");
     for (const Json& each : json) value.insert(value.end(), value_in<typename Value::value_type>(each));
   } else {
-    const auto read = [&]<typename Member>(const Field<Value, Member>& field) {
-      if (!field.may_lack || json.contains(field.key))
-        value.*field.member = field_in<Member>(json, field.key, field.most);
-    };
-    std::apply([&](const auto&... field) { (read(field), ...); }, Declared<Value>::kFields);
+    read_fields(json, value);
   }
   return value;
 }

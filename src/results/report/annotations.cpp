@@ -1,4 +1,6 @@
 #include <fmt/format.h>
+#include <map>
+#include <set>
 
 #include "base/unicode.hpp"
 #include "results/report/test_suite.hpp"
@@ -39,14 +41,28 @@ std::string command(std::string_view name, const Location& where, std::string_vi
 
 }  // namespace
 
-std::string annotations(const std::vector<TestSuite>& suites) {
+std::string annotations(const std::vector<TestSuite>& suites, const Conclusion& conclusion) {
   std::string text;
+  std::set<std::string> shown;
   for (const TestSuite& suite : suites)
     for (const TestCase& test : suite.cases)
-      if (test.end != End::pass && test.end != End::skipped)
+      if (test.end != End::pass && test.end != End::skipped) {
         text +=
             command(test.end == End::warned || test.type == "inconclusive" ? "warning" : "error", test.where,
                     suite.name, fmt::format("{}: {}: {}", test.name, test.type, test.message));
+        shown.insert(test.message);
+      }
+  std::map<Note::Level, std::string> others;
+  for (const Note& note : conclusion.notes)
+    if (!note.has_case && !shown.contains(note.text)) {
+      std::string& lines = others[note.level];
+      lines += (lines.empty() ? "" : "\n") + note.sentence();
+    }
+  for (const auto& [level, lines] : others)
+    text += command(level == Note::Level::failure       ? "error"
+                    : level == Note::Level::not_checked ? "notice"
+                                                        : "warning",
+                    {}, "hearsay", lines);
   return text;
 }
 

@@ -17,9 +17,10 @@ struct Check {
   std::string against;  ///< the baseline
   verdict::Verdict verdict = verdict::Verdict::inconclusive;
   std::vector<verdict::Change> changes = {};
-  std::vector<std::string> told = {};     ///< notes: what else changed, and what is not judged
+  std::vector<std::string> told = {};     ///< what else has changed
   std::vector<std::string> reasons = {};  ///< why the verdict is at best inconclusive
   std::string show = {};                  ///< the command that shows a run, without its seed
+  std::vector<std::string> gaps = {};     ///< what was not compared
 };
 
 /// The results of all scenarios of a command.
@@ -37,7 +38,7 @@ std::string shown_value(const verdict::Change& change, double value);
 /// "commit rate: 99.8% before, 97.1% now".
 std::string change_text(const verdict::Change& change);
 
-/// "bytes a run: the worst runs have the seeds 7, 12 and 30".
+/// "The worst runs have the seeds 7, 12 and 30".
 std::string worst_runs(const verdict::Change& change);
 
 /// Returns the change whose worst run says most. It is null if nothing is worse, or may be so.
@@ -45,24 +46,23 @@ const verdict::Change* most_telling(const std::vector<verdict::Change>& changes)
 
 Conclusion conclude(const Checks& checks);
 
+/// Returns a sentence for each expectation that fails, whether it held before or not.
+std::vector<std::string> failing_expectations(const verdict::Judgement& judgement);
+
 /// Returns "1 of 3 scenarios regressed".
 std::string counts_in_words(const Checks& checks);
 
-/// One line for each scenario, with its notes and its changed metrics. Then come the commands that show what
+/// One line for each scenario, with its changed metrics. Then come the notes, and the commands that show what
 /// got worse.
-std::string to_text(const Checks& checks, const TextStyle& style);
+std::string to_text(const Checks& checks, const WriteContext& context);
 
 /// The same in Markdown, with the verdict first, for the summary of a CI job.
-std::string to_markdown(const Checks& checks);
+std::string to_markdown(const Checks& checks, const WriteContext& context);
 
 /// An array of result objects, each with its `check`: against, verdict, told, reasons and subjects, each with
 /// subject, baseline, now, difference, low, high (null: not known), regression, and of a regression the seed
 /// and the command that show it.
 std::string to_json(const Checks& checks);
-
-/// JUnit XML: one suite for each check, with one case for each subject, and one for the reasons that prevent
-/// a verdict. Missing scenarios have a suite each.
-std::string to_junit(const Checks& checks);
 
 /// A format that `hearsay check --NAME FILE` writes.
 using CheckFormat = FormatOf<Checks>;

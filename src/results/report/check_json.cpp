@@ -3,6 +3,7 @@
 #include "results/report/check.hpp"
 #include "results/report/figures.hpp"
 #include "results/report/result_object.hpp"
+#include "results/verdict/caveats.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -56,11 +57,15 @@ Json subject(const Check& check, const Change& change) {
 
 Json object(const Check& check) {
   const Json subjects = array_of(check.changes, [&](const Change& change) { return subject(check, change); });
+  std::vector<std::string> told = check.told;
+  for (const auto& more :
+       {check.gaps, verdict::caveats_of(check.result.scenario), failing_expectations(check.result.judgement)})
+    told.insert(told.end(), more.begin(), more.end());
   Json shown = result_object(check.result);
   shown["check"] = {{"against", check.against},
                     {"alpha", verdict::kFalseAlarm},
                     {"verdict", verdict::to_string(check.verdict)},
-                    {"told", check.told},
+                    {"told", told},
                     {"reasons", check.reasons},
                     {"subjects", subjects}};
   return shown;

@@ -39,6 +39,4 @@ std::vector<TestSuite> test_suites(const Checks& checks) {
   return suites;
 }
 
-std::string to_junit(const Checks& checks) { return junit_xml(test_suites(checks)); }
-
 }  // namespace hearsay::report

@@ -16,6 +16,7 @@
 #include "results/report/comparison_cells.hpp"
 #include "results/report/layout.hpp"
 #include "results/report/markdown.hpp"
+#include "results/report/notes_text.hpp"
 #include "results/report/table.hpp"
 #include "results/verdict/comparing.hpp"
 
@@ -139,7 +140,7 @@ std::string legend_of(const Checks& checks, const TextStyle& style) {
   return '\n' + wrapped(kLegend, 0, style.width) + '\n' + (has_servers ? legend_of_servers() : "");
 }
 
-std::vector<std::string> notes_on(const Check& check, const TextStyle& style) {
+std::vector<std::string> remarks_on_table(const Check& check, const TextStyle& style) {
   std::vector<std::string> all;
   all.reserve(check.told.size());
   for (const std::string& line : check.told) all.push_back(printable(line));
@@ -149,10 +150,7 @@ std::vector<std::string> notes_on(const Check& check, const TextStyle& style) {
   if (std::ranges::any_of(shown_changes(check, style), &Change::is_of_more_runs))
     all.emplace_back(
         "the baseline's latency percentiles come from all of its runs; the verdict compares the same seeds");
-  for (const Change& change : check.changes)
-    if (change.of == Change::Of::signature) all.push_back("worse: " + printable(change_text(change)));
-  for (const std::string& line : check.reasons) all.push_back("inconclusive: " + printable(line));
-  for (const std::string& bug : check.result.judgement.bugs) all.push_back(bug_report(bug));
+
   return all;
 }
 
@@ -162,22 +160,7 @@ std::string headline_of(const Check& check) {
                      shown_count(check.result.outcome.runs, "run"));
 }
 
-std::string headline_of(const Missing& missing) {
-  return printable(missing.scenario.name) +
-         (missing.why.empty() ? ": not run" : ": no result: " + printable(missing.why));
-}
-
 std::string_view mark_of(const Check& check) { return verdict::word_for(check.verdict, "✓", "✗", "?"); }
-
-/// Returns the seeds and the command of the runs that say most, for each scenario that is no pass.
-std::vector<std::pair<std::string, std::string>> to_see(const Checks& checks) {
-  std::vector<std::pair<std::string, std::string>> all;
-  for (const Check& check : checks.all)
-    if (const Change* const change = most_telling(check.changes))
-      all.emplace_back(printable(worst_runs(*change)),
-                       fmt::format("{} --seed {}", check.show, change->seeds.front()));
-  return all;
-}
 
 }  // namespace
 
@@ -214,10 +197,16 @@ const Change* most_telling(const std::vector<Change>& changes) {
 }
 
 std::string worst_runs(const Change& change) {
-  const std::string_view size = change.is_outsized ? " is several times worse in some runs" : "";
-  return fmt::format("{}{}: the worst {} {}", plain_name(change), change.worse ? "" : size,
-                     change.seeds.size() == 1 ? "run has the seed" : "runs have the seeds",
+  return fmt::format("The worst {} {}", change.seeds.size() == 1 ? "run has the seed" : "runs have the seeds",
                      fmt::join(change.seeds, ", "));
+}
+
+std::vector<std::string> failing_expectations(const verdict::Judgement& judgement) {
+  std::vector<std::string> all;
+  for (const verdict::Judged& judged : judgement.expectations)
+    if (judged.verdict == Verdict::fail)
+      all.push_back(judged.that + " does not hold in every run: " + judged.why);
+  return all;
 }
 
 std::string name(const Change& change) {
@@ -252,40 +241,33 @@ std::string counts_in_words(const Checks& checks) {
   return text;
 }
 
-std::string to_text(const Checks& checks, const TextStyle& style) {
+std::string to_text(const Checks& checks, const WriteContext& context) {
+  const TextStyle& style = context.style;
   std::string text = "\n";
   for (const Check& check : checks.all) {
     text += marked_line(check.verdict, mark_of(check), headline_of(check), style);
-    for (const std::string& note : notes_on(check, style))
+    for (const std::string& note : remarks_on_table(check, style))
       text += "     " + wrapped(note, 7, style.width) + '\n';
     if (const std::vector<Change> changes = shown_changes(check, style); !changes.empty())
       text += table_of(changes, style).text("     ", style.width);
   }
-  for (const Missing& missing : checks.missing)
-    text += marked_line(Verdict::pass, "–", headline_of(missing), style);
-  text += legend_of(checks, style) + '\n';
-  for (const auto& [seeds, command] : to_see(checks))
-    text += next_step("Worst run", command, style) + remark_on_step(seeds, style);
-  return text;
+  const Notes& notes = context.conclusion.notes;
+  return text + (notes.empty() ? "" : "\n") + text_of_notes(notes, style) + legend_of(checks, style) + '\n' +
+         steps_for_notes(notes, style);
 }
 
-std::string to_markdown(const Checks& checks) {
-  std::string text =
-      fmt::format("**verdict: {}**. {}.\n", verdict::to_string(conclude(checks).verdict.value()),
-                  counts_in_words(checks));
+std::string to_markdown(const Checks& checks, const WriteContext& context) {
+  const TextStyle style = {.has_details = context.style.has_details};
+  std::string text = markdown_of(context.conclusion);
   for (const Check& check : checks.all) {
     text += fmt::format("\n### {} {}\n", mark_of(check), markdown_text(headline_of(check)));
-    if (const std::vector<Change> changes = shown_changes(check, {}); !changes.empty())
+    if (const std::vector<Change> changes = shown_changes(check, style); !changes.empty())
       text += '\n' + table_of(changes, {}).markdown();
-    const std::vector<std::string> notes = notes_on(check, {});
+    const std::vector<std::string> notes = remarks_on_table(check, style);
     if (!notes.empty()) text += '\n';
     for (const std::string& note : notes) text += "- " + markdown_text(note) + '\n';
   }
-  for (const Missing& missing : checks.missing) text += "\n- " + markdown_text(headline_of(missing)) + '\n';
-  text += legend_of(checks, {});
-  for (const auto& [seeds, command] : to_see(checks))
-    text += '\n' + markdown_text(seeds) + "\n\nTo see it:\n" + markdown_code(command);
-  return text;
+  return text + legend_of(checks, style);
 }
 
 }  // namespace hearsay::report

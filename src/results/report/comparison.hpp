@@ -33,7 +33,11 @@ struct Row {
   bool winner = false;                    ///< it is better than every other row
   measure::Method method = measure::Method::present;  ///< a row from a store may have an earlier one
   std::string show = {};  ///< This command runs it with the seed that is appended. It is empty if none does.
+  bool has_signatures = true;  ///< A row from a store of release 0.8 or earlier lacks them.
 };
+
+/// Returns "loss=30%", or "wifi loss=30%" if `scenario` is not empty.
+std::string name_of_row(std::string scenario, const std::vector<Setting>& settings);
 
 /// Fail if the row is worse than the reference, or fails an expectation.
 verdict::Verdict verdict_on(const Row& row);
@@ -58,17 +62,11 @@ LossLegend loss_legend(const Comparison& comparison);
 /// standing, and versions. If the pairs of runs give no limits, they come from the limits of the two rates.
 verdict::Interval difference_limits(const Comparison& comparison, const Row& row);
 
-/// One sentence for each reason why a row fails the gate, and the worst runs of each row that may be worse.
-std::vector<std::string> gate_failures(const Comparison& comparison);
-
-/// Returns a line for each row that is worse, with the command for its worst run. No line may be wrapped.
-std::string commands_for_worst_runs(const Comparison& comparison, const TextStyle& style);
-
 /// Returns "3 rows of 440 runs each. Compared with row 1: 2 worse, 0 better, 0 undecided".
 std::string counts_in_words(const Comparison& comparison);
 
-/// A table with a small plot, and an explanation below.
-std::string to_text(const Comparison& comparison, const TextStyle& style);
+/// A table with a small plot, an explanation, and the notes.
+std::string to_text(const Comparison& comparison, const WriteContext& context);
 
 /// An array of result objects, each with its `settings`, `reference` (whether it is that), `versus_reference`
 /// (null for the reference itself, and where that has not been measured), `theory` (null where it is not
@@ -79,15 +77,11 @@ std::string to_json(const Comparison& comparison);
 /// commit_rate, low, high, p50_ms, p90_ms, p99_ms (empty: it falls on a lost version), coverage, per_version,
 /// theory, difference, difference_low, difference_high, p_value, adjusted_p_value, standing, winner. Then the
 /// figures of checks that some row has, such as detection_ms (inf: never). Then message_loss, packet_loss,
-/// request_loss and dropping_faults.
+/// request_loss, dropping_faults and failing_runs.
 std::string to_csv(const Comparison& comparison);
 
-/// A table as GitHub and GitLab show it.
-std::string to_markdown(const Comparison& comparison);
-
-/// JUnit XML: one suite for each row, with a case for each expectation, and one that says whether the row is
-/// worse than the reference.
-std::string to_junit(const Comparison& comparison);
+/// The conclusion, and the terminal's table without its plot. With details, the table has all columns.
+std::string to_markdown(const Comparison& comparison, const WriteContext& context);
 
 /// A format that `hearsay compare --NAME FILE` writes.
 using ComparisonFormat = FormatOf<Comparison>;

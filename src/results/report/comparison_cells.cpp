@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cmath>
 #include <iterator>
+#include <set>
 
 #include "base/rounded.hpp"
 #include "base/unicode.hpp"
@@ -43,8 +44,7 @@ std::string difference_cell(const Row& row) {
 std::string remark(const Row& row) {
   if (!row.standing || row.standing->is == Standing::Is::alike) return "";
   const std::string& in = row.standing->in;
-  if (const auto change = std::ranges::find(row.standing->changes, in, &verdict::Change::subject);
-      change != row.standing->changes.end() && change->of == verdict::Change::Of::signature)
+  if (std::ranges::count(row.standing->changes, verdict::Change::Of::signature, &verdict::Change::of) > 0)
     return "worse: a new failure";
   const std::string_view what = in == "commit_rate" ? "commits"
                                 : in == "coverage"  ? "nodes reached"
@@ -61,11 +61,24 @@ bool any_never_entered(const Comparison& comparison) {
   });
 }
 
+std::string per_run(std::uint64_t count, const Row& row) {
+  return rounded_number(static_cast<double>(count) / row.result.outcome.runs);
+}
+
+std::string heading_of_figure(const checks::Figure& figure) {
+  const bool is_greatest =
+      figure.unit == checks::Figure::Unit::count && figure.total == checks::Figure::Total::greatest;
+  return fmt::format("{}{}", figure.is_traffic || figure.in_row.empty() ? figure.label : figure.plain,
+                     is_greatest ? " (max)" : "");
+}
+
 std::string figure_cell(const checks::Figure& figure, const Row& row) {
   const std::optional<measure::Tally> tally = tally_of(figure, row);
   if (!tally) return "-";
   const std::int64_t value = checks::value_of(figure, *tally);
-  if (figure.unit == checks::Figure::Unit::count) return fmt::to_string(value);
+  if (figure.unit == checks::Figure::Unit::count)
+    return figure.total == checks::Figure::Total::sum ? per_run(static_cast<std::uint64_t>(value), row)
+                                                      : fmt::to_string(value);
   if (tally->greatest_censored > value) return "> " + rounded_duration(tally->greatest_censored);
   if (tally->count == 0) return "-";
   return value == kNever ? "never" : rounded_duration(value);
@@ -75,7 +88,7 @@ std::vector<std::string> cells_of_versions(const Row& row) {
   const measure::Summary summary = measure::summarize(row.result.outcome);
   const verdict::CommitRate rate(row.result.outcome);
   std::vector<std::string> all = {share_cell(rate.value()), rate.value() ? outline(rate.interval()) : "-",
-                                  fmt::to_string(summary.never_entered), share_cell(row.theory)};
+                                  per_run(summary.never_entered, row), share_cell(row.theory)};
   for (const double share : {0.5, 0.9, 0.99}) all.push_back(latency_cell(summary, share));
   all.push_back(summary.latencies.empty() ? "-" : rounded_share(summary.coverage));
   all.push_back(rounded_number(summary.per_version));
@@ -233,21 +246,52 @@ std::vector<Table::Column> columns(const Comparison& comparison, const LossLegen
                            {"msgs/version", Align::right, rank("messages.sent", has_figures ? 9 : 2)},
                            {"difference", Align::right, has_figures ? 7 : 5}});
   for (const checks::Figure* figure : figures_in(comparison))
-    all.push_back({std::string(figure->is_traffic || figure->in_row.empty() ? figure->label : figure->plain),
-                   Align::right, rank(figure->name, figure->rank)});
+    all.push_back({heading_of_figure(*figure), Align::right, rank(figure->name, figure->rank)});
+  if (has_failing_runs(comparison)) all.push_back({"passing runs", Align::right});
   all.push_back({"", Align::left});
   return all;
 }
 
-std::vector<std::string> cells(const Comparison& comparison, const LossLegend& loss, const Row& row) {
-  std::vector<std::string> all;
-  if (comparison.by_scenario) all.push_back(printable(scenario_of(comparison, row)));
-  for (const Setting& setting : row.settings) all.push_back(printable(setting.value));
-  for (const LossName& unit : loss.units) all.push_back(loss_cell(losses_of(row.result), unit));
-  if (has_versions(comparison)) std::ranges::move(cells_of_versions(row), std::back_inserter(all));
-  for (const checks::Figure* figure : figures_in(comparison)) all.push_back(figure_cell(*figure, row));
-  all.push_back(remark(row));
-  return all;
+std::vector<std::vector<std::string>> cells(const Comparison& comparison, const LossLegend& loss) {
+  const std::vector<const checks::Figure*> figures = figures_in(comparison);
+  const bool with_versions = has_versions(comparison);
+  const bool with_runs = has_failing_runs(comparison);
+  std::vector<std::vector<std::string>> lines;
+  for (const Row& row : comparison.rows) {
+    std::vector<std::string>& all = lines.emplace_back();
+    if (comparison.by_scenario) all.push_back(printable(scenario_of(comparison, row)));
+    for (const Setting& setting : row.settings) all.push_back(printable(setting.value));
+    for (const LossName& unit : loss.units) all.push_back(loss_cell(losses_of(row.result), unit));
+    if (with_versions) std::ranges::move(cells_of_versions(row), std::back_inserter(all));
+    for (const checks::Figure* figure : figures) all.push_back(figure_cell(*figure, row));
+    if (const std::uint32_t runs = row.result.outcome.runs; with_runs)
+      all.push_back(fmt::format("{}/{}", runs - count_failing_runs(row.result), runs));
+    all.push_back(remark(row));
+  }
+  return lines;
+}
+
+std::uint64_t count_failing_runs(const Result& result) {
+  std::set<std::size_t> failing;
+  for (std::size_t i = 0; i < result.scenario.expectations.size(); ++i) {
+    if (result.scenario.expectations[i].severity == scenario::Severity::warn) continue;
+    const auto held =
+        verdict::runs_that_hold(result.scenario, i, result.outcome, verdict::Verdict::inconclusive);
+    for (std::size_t run = 0; held && run < held->size(); ++run)
+      if ((*held)[run] == 0) failing.insert(run);
+  }
+  return failing.size();
+}
+
+bool has_failing_runs(const Comparison& comparison) {
+  return std::ranges::any_of(comparison.rows,
+                             [](const Row& row) { return count_failing_runs(row.result) > 0; });
+}
+
+std::string name_of_row(std::string scenario, const std::vector<Setting>& settings) {
+  for (const Setting& setting : settings)
+    scenario += fmt::format("{}{}={}", scenario.empty() ? "" : " ", short_key(setting.key), setting.value);
+  return scenario;
 }
 
 std::string legend(bool intervals) {

@@ -25,9 +25,13 @@ std::optional<double> number_of(const std::string& value);
 /// The name of the row's scenario; its file if another file has a scenario of the same name.
 std::string scenario_of(const Comparison& comparison, const Row& row);
 
-/// One column a cell.
+/// The columns, and the cells of each row.
 std::vector<Table::Column> columns(const Comparison& comparison, const LossLegend& loss);
-std::vector<std::string> cells(const Comparison& comparison, const LossLegend& loss, const Row& row);
+std::vector<std::vector<std::string>> cells(const Comparison& comparison, const LossLegend& loss);
+
+/// The number of runs in which an expectation fails. Warnings and expectations on rates do not count.
+std::uint64_t count_failing_runs(const Result& result);
+bool has_failing_runs(const Comparison& comparison);
 
 /// Explains the columns that need it, one sentence per line.
 std::string legend(bool intervals = true);

@@ -2,10 +2,7 @@
 
 #include <algorithm>
 
-#include "base/unicode.hpp"
 #include "results/report/check.hpp"
-#include "results/report/layout.hpp"
-#include "results/report/result_tables.hpp"
 #include "results/report/test_suite.hpp"
 
 namespace hearsay::report {
@@ -35,9 +32,14 @@ bool fails_the_gate(const verdict::Judged& judged) {
 }
 
 /// An inconclusive expectation does not stop the gate, so its case only warns.
-TestSuite suite_of_row(const Row& row) {
+TestSuite suite_of_row(const Row& row, const Comparison& comparison) {
   Result result = row.result;
   result.judgement.verdict = verdict_on(row);
+  if (comparison.has_gate && comparison.may_be_worse && row.standing &&
+      row.standing->is == Standing::Is::alike) {
+    result.judgement.verdict = std::min(result.judgement.verdict, verdict::Verdict::inconclusive);
+    result.judgement.reasons.push_back(comparison.advice);
+  }
   for (verdict::Judged& judged : result.judgement.expectations)
     if (judged.verdict == verdict::Verdict::inconclusive) judged.severity = scenario::Severity::warn;
   return test_suite(result);
@@ -53,33 +55,10 @@ verdict::Verdict verdict_on(const Row& row) {
   return sound ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
 }
 
-std::vector<std::string> gate_failures(const Comparison& comparison) {
-  std::vector<std::string> lines;
-  for (const Row& row : comparison.rows) {
-    const auto add = [&](const std::string& why) { lines.push_back(printable(title(row) + " " + why)); };
-    if (row.standing && row.standing->is == Standing::Is::worse)
-      add("is worse than the reference: " + difference_case(row, "").message);
-    for (const verdict::Judged& judged : row.result.judgement.expectations)
-      if (fails_the_gate(judged)) add(fmt::format("fails {}: {}", in_full(judged), judged.why));
-    if (const verdict::Change* const change = row.standing ? most_telling(row.standing->changes) : nullptr)
-      lines.push_back(printable(title(row) + ": " + worst_runs(*change)));
-  }
-  return lines;
-}
-
-std::string commands_for_worst_runs(const Comparison& comparison, const TextStyle& style) {
-  std::string lines;
-  for (const Row& row : comparison.rows)
-    if (const verdict::Change* const change = row.standing ? most_telling(row.standing->changes) : nullptr;
-        change != nullptr && !row.show.empty())
-      lines += next_step("Worst run", fmt::format("{} --seed {}", row.show, change->seeds.front()), style);
-  return lines;
-}
-
 std::vector<TestSuite> test_suites(const Comparison& comparison) {
   std::vector<TestSuite> suites;
   for (const Row& row : comparison.rows) {
-    TestSuite suite = suite_of_row(row);
+    TestSuite suite = suite_of_row(row, comparison);
     suite.name = title(row);
     for (const Setting& setting : row.settings) suite.properties.emplace_back(setting.key, setting.value);
     if (row.standing) suite.cases.push_back(difference_case(row, row.result.command));

@@ -10,9 +10,9 @@
 #include "results/report/comparison.hpp"
 #include "results/report/comparison_cells.hpp"
 #include "results/report/markdown.hpp"
+#include "results/report/notes_text.hpp"
 #include "results/report/table.hpp"
 #include "results/verdict/rates.hpp"
-#include "results/verdict/unchecked.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -34,68 +34,55 @@ std::string plot(const Row& row, std::size_t steps) {
   return fmt::format("{}", fmt::join(line, ""));
 }
 
-/// In how many runs no expectation on single runs fails. Expectations on rates do not count.
-std::uint64_t good_runs(const Result& result) {
-  std::set<std::size_t> bad;
-  for (std::size_t i = 0; i < result.scenario.expectations.size(); ++i) {
-    const auto held =
-        verdict::runs_that_hold(result.scenario, i, result.outcome, verdict::Verdict::inconclusive);
-    for (std::size_t run = 0; held && run < held->size(); ++run)
-      if ((*held)[run] == 0) bad.insert(run);
-  }
-  return result.outcome.runs - bad.size();
-}
-
 std::string in_colour(const Row& row, const std::string& text, const TextStyle& style) {
   if (!row.standing || row.standing->is == Standing::Is::alike) return text;
   return coloured(row.standing->is == Standing::Is::better ? verdict::Verdict::pass : verdict::Verdict::fail,
                   text, style);
 }
 
-std::string with_plot(const Comparison& comparison, const LossLegend& loss, const TextStyle& style,
-                      std::size_t steps) {
-  std::vector<Table::Column> all = columns(comparison, loss);
-  const bool any_bad = std::ranges::any_of(
-      comparison.rows, [](const Row& row) { return good_runs(row.result) < row.result.outcome.runs; });
-  if (any_bad) all.insert(all.end() - 1, {"passing runs", Align::right});
-  if (has_versions(comparison))
+/// Returns the table with the widest plot that fits, and the index of the plot's column.
+std::pair<Table, std::size_t> table_with_plot(const Comparison& comparison, const LossLegend& loss,
+                                              const TextStyle& style) {
+  const bool has_plot = has_versions(comparison);
+  const std::vector<std::vector<std::string>> lines = cells(comparison, loss);
+  for (std::size_t part = 1;; ++part) {
+    const std::size_t steps = kPlotSteps / part;
+    std::vector<Table::Column> all = columns(comparison, loss);
+    const std::size_t column = all.size() - 1;
     all.insert(all.end() - 1, {fmt::format("0%{:>{}}", "100%", steps - 1), Align::left,
                                figures_in(comparison).empty() ? 3 : 7});
-  Table table(all);
-  for (const Row& row : comparison.rows) {
-    std::vector<std::string> line = cells(comparison, loss, row);
-    line.back() = in_colour(row, line.back(), style);
-    if (any_bad)
-      line.insert(line.end() - 1, fmt::format("{}/{}", good_runs(row.result), row.result.outcome.runs));
-    if (has_versions(comparison)) line.insert(line.end() - 1, plot(row, steps));
-    table.add(std::move(line));
+    Table table(all);
+    for (std::size_t i = 0; i < lines.size(); ++i) {
+      std::vector<std::string> line = lines[i];
+      line.back() = in_colour(comparison.rows[i], line.back(), style);
+      line.insert(line.end() - 1, has_plot ? plot(comparison.rows[i], steps) : "-");
+      table.add(std::move(line));
+    }
+    if (part == 3 || table.columns_within(style.width).contains(column)) return {table, column};
   }
-  const std::string text = table.text("", style.width);
-  const bool has_rules = style.has_details || !comparison.advice.empty();
-  return '\n' + text + '\n' + loss.text(style) +
-         (any_bad ? "A passing run breaks no expectation; those on rates do not count.\n" : "") +
-         (has_rules ? legend(text.find("  interval") != std::string::npos) : "") +
-         (has_rules && !figures_in(comparison).empty() ? legend_of_servers() : "") +
-         (!figures_in(comparison).empty()
-              ? "Times of servers are the longest of all runs. Packets, bytes and connections are\nthe mean "
-                "of a run under load; other counts are the sum of all runs.\n"
-              : "");
+}
+
+std::string legend_of_table(const Comparison& comparison, bool has_details, bool has_intervals) {
+  const bool has_rules = has_details || !comparison.advice.empty();
+  const bool has_figures = !figures_in(comparison).empty();
+  return (has_failing_runs(comparison) ? "A passing run fails no expectation; those on rates do not count.\n"
+                                       : "") +
+         (has_rules ? legend(has_intervals) : "") + (has_rules && has_figures ? legend_of_servers() : "") +
+         (has_figures ? "Counts are the mean of a run. Packets, bytes and connections count the time\nunder "
+                        "load. Times other than latencies are the longest of all runs.\n"
+                      : "");
 }
 
 }  // namespace
 
-std::string to_text(const Comparison& comparison, const TextStyle& style) {
+std::string to_text(const Comparison& comparison, const WriteContext& context) {
+  const TextStyle& style = context.style;
+  const Notes& notes = context.conclusion.notes;
   const LossLegend loss = loss_legend(comparison);
-  std::string text;
-  for (std::size_t part = 1; part <= 3 && text.find("●") == std::string::npos; ++part)
-    text = with_plot(comparison, loss, style, kPlotSteps / part);
-  verdict::Unchecked unchecked;
-  for (const Row& row : comparison.rows) unchecked.add(row.result.scenario);
-  std::string note = unchecked.reasons.empty() ? "" : wrapped(unchecked.text(), 0, style.width) + '\n';
-  if (const std::string lag = note_on_lag(comparison); !lag.empty())
-    note += wrapped(lag, 0, style.width) + '\n';
-  if (!comparison.advice.empty()) note += comparison.advice + '\n';
-  return text + note;
+  const std::string table = table_with_plot(comparison, loss, style).first.text("", style.width);
+  return '\n' + table + '\n' + (notes.empty() ? "" : text_of_notes(notes, style) + '\n') + loss.text(style) +
+         legend_of_table(comparison, style.has_details, table.find("  interval") != std::string::npos) +
+         steps_for_notes(notes, style);
 }
 
 std::string counts_in_words(const Comparison& comparison) {
@@ -118,15 +105,15 @@ std::string counts_in_words(const Comparison& comparison) {
   return text;
 }
 
-std::string to_markdown(const Comparison& comparison) {
+std::string to_markdown(const Comparison& comparison, const WriteContext& context) {
+  const bool has_details = context.style.has_details;
+  const TextStyle style = {.width = has_details ? std::string::npos : context.style.width};
   const LossLegend loss = loss_legend(comparison);
-  Table table(columns(comparison, loss));
-  for (const Row& row : comparison.rows) table.add(cells(comparison, loss, row));
-  std::string text = table.markdown() + '\n' + legend() + loss.markdown();
-  for (const std::string& note : {note_on_lag(comparison), comparison.advice})
-    if (!note.empty()) text += '\n' + markdown_text(note) + '\n';
-  text += to_markdown(Results{{}, comparison.missing});
-  return text;
+  const auto [table, column_of_plot] = table_with_plot(comparison, loss, style);
+  std::set<std::size_t> shown = table.columns_within(style.width);
+  shown.erase(column_of_plot);
+  return markdown_of(context.conclusion) + '\n' + table.markdown(shown) + loss.markdown() + '\n' +
+         legend_of_table(comparison, has_details, has_details);
 }
 
 }  // namespace hearsay::report

@@ -2,11 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <algorithm>
 
 #include "results/report/check.hpp"
 #include "results/report/comparison.hpp"
+#include "results/report/comparison_cells.hpp"
+#include "results/report/limit.hpp"
 #include "results/report/result_tables.hpp"
+#include "results/verdict/unchecked.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -26,7 +30,7 @@ class Concluding {
   Conclusion finish(const std::vector<Missing>& missing, std::string counts, Notes whole = {}) {
     for (const Missing& each : missing) {
       verdict_ = std::min(verdict_, Verdict::inconclusive);
-      parts_.push_back({each.name.empty() ? each.scenario.name : each.name,
+      parts_.push_back({each.name.empty() ? each.scenario.file : each.name,
                         {{.level = Level::inconclusive,
                           .text = each.why.empty() ? "not run" : "no result: " + each.why,
                           .gravity = each.why.empty() ? 0 : 1,
@@ -40,6 +44,63 @@ class Concluding {
   Verdict verdict_ = Verdict::pass;
   bool has_bug_ = false;
 };
+
+/// Returns the notes of a result that is compared with another one. An undecided expectation stops no
+/// comparison, so it is only a gap.
+Notes notes_of_compared(const Result& result) {
+  Notes notes = notes_of(result);
+  for (Note& note : notes)
+    if (note.has_case && note.level == Level::inconclusive) note.level = Level::not_checked;
+  return notes;
+}
+
+/// Adds one note on all changes that are worse, or else on those that may be. `show` runs a seed.
+void add_changes(const std::vector<verdict::Change>& changes, std::string_view other, const std::string& show,
+                 Notes& notes) {
+  const verdict::Change* const worst = most_telling(changes);
+  if (worst == nullptr) return;
+  std::vector<std::string> texts = {change_text(*worst)};
+  for (const verdict::Change& change : changes)
+    if (change.subject != worst->subject && (worst->worse ? change.worse : change.unsure))
+      texts.push_back(change_text(change));
+  notes.push_back({.level = worst->worse ? Level::failure : Level::inconclusive,
+                   .text = fmt::format("it {} worse than {}: {}. {}", worst->worse ? "is" : "may be", other,
+                                       fmt::join(texts, "; "), worst_runs(*worst)),
+                   .command = show.empty() ? "" : fmt::format("{} --seed {}", show, worst->seeds.front()),
+                   .has_case = worst->worse});
+}
+
+/// Only a change fails a check, so an expectation that fails is a warning.
+Notes notes_of_check(const Check& check) {
+  Notes notes;
+  add_changes(check.changes, "before", check.show, notes);
+  for (const std::string& reason : check.reasons) notes.push_back({Level::inconclusive, reason});
+  for (Note& note : notes_of_compared(check.result)) {
+    if (std::exchange(note.has_case, false) && note.level == Level::failure) note.level = Level::warning;
+    if (note.level != Level::inconclusive) notes.push_back(std::move(note));  // The check has these reasons.
+  }
+  for (const std::string& gap : check.gaps) notes.push_back({Level::not_checked, gap});
+  return notes;
+}
+
+/// Rows are meant to differ. So without a gate, only a new failure makes a worse row worth a note.
+Notes notes_of_row(const Row& row, bool has_gate) {
+  Notes notes;
+  std::vector<verdict::Change> changes =
+      row.standing ? row.standing->changes : std::vector<verdict::Change>();
+  if (!has_gate)
+    std::erase_if(changes,
+                  [](const verdict::Change& each) { return each.of != verdict::Change::Of::signature; });
+  add_changes(changes, "the reference", has_gate ? row.show : "", notes);
+  std::ranges::copy_if(notes_of_compared(row.result), std::back_inserter(notes),
+                       [](const Note& note) { return note.topic != kTopicOfModel; });
+  if (!row.has_signatures && row.result.outcome.programs)
+    notes.push_back(
+        {Level::not_checked,
+         "an earlier release stored these results without the signatures of failures, and without the "
+         "reasons for skipped checks. To get them, sweep again with another --store"});
+  return notes;
+}
 
 }  // namespace
 
@@ -58,19 +119,40 @@ Conclusion conclude(const Results& results) {
 Conclusion conclude(const Checks& checks) {
   Concluding all;
   for (const Check& check : checks.all)
-    all.add(check.result.scenario.name, check.result, check.verdict, notes_of(check.result));
+    all.add(check.result.scenario.name, check.result, check.verdict, notes_of_check(check));
   return all.finish(checks.missing, counts_in_words(checks));
 }
 
 Conclusion conclude(const Comparison& comparison) {
   Concluding all;
-  for (const Row& row : comparison.rows)
-    all.add(row.result.scenario.name, row.result, verdict_on(row), notes_of(row.result));
-  Conclusion conclusion = all.finish(comparison.missing, counts_in_words(comparison));
+  verdict::Unchecked unchecked;
+  for (const Row& row : comparison.rows) {
+    all.add(name_of_row(comparison.by_scenario ? scenario_of(comparison, row) : "", row.settings), row.result,
+            verdict_on(row), notes_of_row(row, comparison.has_gate));
+    unchecked.add(row.result.scenario);
+  }
+  Notes whole = {{comparison.has_gate && comparison.may_be_worse ? Level::inconclusive : Level::not_checked,
+                  comparison.advice},
+                 {Level::warning, note_on_lag(comparison)},
+                 {Level::warning, unchecked.text()}};
+  Conclusion conclusion = all.finish(comparison.missing, counts_in_words(comparison), std::move(whole));
   if (comparison.may_be_worse && conclusion.verdict == Verdict::pass)
     conclusion.verdict = Verdict::inconclusive;
   if (!comparison.has_gate) conclusion.verdict.reset();
   return conclusion;
+}
+
+Conclusion conclude(const Limit& limit) {
+  std::vector<NotedPart> parts;
+  parts.reserve(limit.rows.size());
+  for (const LimitRow& row : limit.rows)
+    parts.push_back({name_of_row("", {{limit.key, row.value}}), row.notes});
+  Notes whole = {{Level::warning, limit.unchecked}};
+  if (limit.coupled)
+    whole.push_back({Level::warning,
+                     "Versions share messages here, so these verdicts are less reliable than those of "
+                     "`hearsay run`: leave a margin."});
+  return {.notes = merge_notes(parts, std::move(whole))};
 }
 
 }  // namespace hearsay::report

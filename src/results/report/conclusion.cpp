@@ -24,6 +24,14 @@ std::string names_of_parts(const std::set<std::size_t>& indices, const std::vect
 
 std::string Note::sentence() const { return printable(subject.empty() ? text : subject + ": " + text); }
 
+Notes Conclusion::notes_on(std::size_t part) const {
+  Notes own = notes;
+  std::erase_if(own, [part](const Note& note) { return !note.parts.empty() && !note.parts.contains(part); });
+  for (Note& note : own)
+    if (note.parts.size() == 1) note.subject.clear();
+  return own;
+}
+
 Notes merge_notes(const std::vector<NotedPart>& parts, Notes whole) {
   Notes all;
   std::map<std::pair<Note::Level, std::string>, std::size_t> places;
@@ -42,6 +50,7 @@ Notes merge_notes(const std::vector<NotedPart>& parts, Notes whole) {
     all[place].text += ". Likewise: " + names_of_parts(others, parts);
     all[place].parts.merge(others);
   }
+  std::erase_if(whole, [](const Note& note) { return note.text.empty(); });
   std::ranges::move(whole, std::back_inserter(all));
   std::ranges::stable_sort(all, {}, [](const Note& note) { return std::pair(note.level, -note.gravity); });
   return all;

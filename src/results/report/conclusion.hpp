@@ -41,6 +41,9 @@ struct Conclusion {
   Notes notes = {};                              ///< The worst comes first.
   bool has_bug = false;                          ///< A result shows a bug in Hearsay.
 
+  /// Returns the notes that concern one scenario or row. Those that concern only this one lose their subject.
+  Notes notes_on(std::size_t part) const;
+
   friend bool operator==(const Conclusion&, const Conclusion&) = default;
 };
 
@@ -51,7 +54,7 @@ struct NotedPart {
 };
 
 /// Returns the notes of all parts and of the `whole` command, worst first. Like notes of several parts become
-/// one.
+/// one. A note of `whole` without a text is left out.
 Notes merge_notes(const std::vector<NotedPart>& parts, Notes whole = {});
 
 }  // namespace hearsay::report

@@ -13,7 +13,9 @@
 #include "base/units.hpp"
 #include "faults/wording.hpp"
 #include "results/report/figures.hpp"
+#include "results/report/masking.hpp"
 #include "results/report/result_tables.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -117,7 +119,10 @@ Table faults_of(const measure::Outcome& outcome) {
 std::string description_of(const Evidence& fault, const Result& result) {
   const auto rule = std::ranges::find(result.scenario.faults, fault.name, &scenario::Fault::name);
   if (rule == result.scenario.faults.end()) return "";
-  return faults::description_of(*rule, result.scenario, result.outcome.runs == 1);
+  const std::string text = faults::description_of(*rule, result.scenario, result.outcome.runs == 1);
+  return rule->has("command") || rule->when
+             ? Masking(scenario::secrets_of(result.scenario), Reader::people).masked(text)
+             : text;
 }
 
 Table faults_with_hits(const Result& result) {

@@ -5,6 +5,7 @@
 #include <pugixml.hpp>
 #include <sstream>
 
+#include "results/report/notes_text.hpp"
 #include "results/report/test_suite.hpp"
 #include "results/report/xml_text.hpp"
 
@@ -94,7 +95,7 @@ void add_suite(pugi::xml_node root, const TestSuite& suite) {
 
 }  // namespace
 
-std::string junit_xml(std::vector<TestSuite> suites) {
+std::string junit_xml(std::vector<TestSuite> suites, const Conclusion& conclusion) {
   pugi::xml_document document;
   pugi::xml_node declaration = document.append_child(pugi::node_declaration);
   set(declaration, "version", "1.0");
@@ -102,7 +103,8 @@ std::string junit_xml(std::vector<TestSuite> suites) {
   pugi::xml_node root = document.append_child("testsuites");
   set(root, "name", "hearsay");
   Names names;
-  for (TestSuite& suite : suites) {
+  for (std::size_t part = 0; TestSuite & suite : suites) {
+    suite.out.insert(0, text_of_notes(conclusion.notes_on(part++), {}));
     suite.name = names.unlike(suite.name);
     add_suite(root, suite);
   }
@@ -110,9 +112,5 @@ std::string junit_xml(std::vector<TestSuite> suites) {
   document.save(text, "  ");
   return text.str();
 }
-
-std::string to_junit(const Results& results) { return junit_xml(test_suites(results)); }
-
-std::string to_junit(const Comparison& comparison) { return junit_xml(test_suites(comparison)); }
 
 }  // namespace hearsay::report

@@ -30,6 +30,8 @@ struct LimitRow {
   Duration watched = 0;    ///< how long faults could act in all of them
 
   measure::Losses losses = {};
+  Notes notes = {};
+  std::set<std::string> faults_that_hit = {};
 };
 
 /// The same search with a greater fanout.
@@ -47,7 +49,7 @@ struct Limit {
   std::uint32_t nodes = 0;
   std::string key;
   std::string until;                     ///< the condition
-  std::vector<std::string> beside = {};  ///< faults that stay as they are
+  std::vector<std::string> beside = {};  ///< faults that stay as they are, and have hit
   std::vector<LimitRow> rows = {};       ///< in the order of their values
   std::optional<NextFanout> next = {};
   bool interrupted = false;
@@ -57,6 +59,8 @@ struct Limit {
   bool varies_loss = false;    ///< `key` is the probability of a fault that drops.
   LossLegend loss = {};
 };
+
+Conclusion conclude(const Limit& limit);
 
 verdict::Stretches stretches(const std::vector<LimitRow>& rows);
 
@@ -75,8 +79,8 @@ std::string answer(const Limit& limit);
 /// What a greater fanout would gain and cost, in a sentence. Empty if none was tried.
 std::string next_answer(const Limit& limit);
 
-/// One line for each row, then the answer in a sentence.
-std::string to_text(const Limit& limit, const TextStyle& style);
+/// One line for each row, then the answer in a sentence, and the notes.
+std::string to_text(const Limit& limit, const WriteContext& context);
 
 /// One object: schema "hearsay/limit/1", scenario, file, world, seed, key, until, confidence, at, holds,
 /// fails (null: there is no single breaking point; at is the same as holds), steady, interrupted,

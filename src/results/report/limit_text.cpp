@@ -13,6 +13,7 @@
 #include "results/report/comparison_cells.hpp"
 #include "results/report/figures.hpp"
 #include "results/report/limit.hpp"
+#include "results/report/notes_text.hpp"
 #include "results/report/table.hpp"
 
 namespace hearsay::report {
@@ -193,12 +194,14 @@ std::optional<Breaking> breaking(const std::vector<LimitRow>& rows) {
   return all.front().verdict == verdict::Verdict::pass ? Breaking{before, after} : Breaking{after, before};
 }
 
-std::string to_text(const Limit& limit, const TextStyle& style) {
+std::string to_text(const Limit& limit, const WriteContext& context) {
+  const TextStyle& style = context.style;
+  const std::string notes = text_of_notes(context.conclusion.notes, style);
   const auto paragraph = [&](std::string_view text) {
     return text.empty() ? "" : wrapped(text, 0, style.width) + "\n";
   };
   const std::string on_loss = limit.loss.text(style);
-  if (limit.of_runs) return table_of_runs(limit, style) + on_loss + "\n" + paragraph(answer(limit));
+  if (limit.of_runs) return table_of_runs(limit, style) + on_loss + "\n" + paragraph(answer(limit)) + notes;
   const bool all_entered =
       std::ranges::all_of(limit.rows, [](const LimitRow& row) { return row.never_entered == 0; });
   std::vector<Table::Column> columns = {
@@ -213,11 +216,9 @@ std::string to_text(const Limit& limit, const TextStyle& style) {
     cells.push_back(coloured(row.verdict, in_table(row), style));
     table.add(limit_cells(limit, row, cells));
   }
-  constexpr std::string_view kCaution =
-      "Versions share messages here, so these verdicts are less reliable than those of `hearsay run`: leave "
-      "a margin.";
-  return table.text("", style.width) + on_loss + (limit.coupled ? paragraph(kCaution) : "") + "\n" +
-         paragraph(answer(limit)) + paragraph(next_answer(limit)) + paragraph(limit.unchecked);
+
+  return table.text("", style.width) + on_loss + "\n" + paragraph(answer(limit)) +
+         paragraph(next_answer(limit)) + notes;
 }
 
 }  // namespace hearsay::report

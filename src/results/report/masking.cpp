@@ -1,66 +1,125 @@
 #include "results/report/masking.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <set>
-#include <sstream>
 
 #include "base/text.hpp"
-#include "results/report/markdown.hpp"
-#include "results/report/result_object.hpp"
-#include "results/report/xml_text.hpp"
-#include "scenario/pattern.hpp"
 #include "scenario/secrets.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::report {
-namespace {
 
-/// A sentence may quote a secret, and a format then escapes that sentence. Longer spellings come first.
-std::vector<std::string> spellings_of(const std::string& secret) {
-  static const scenario::Pattern quotes("\"");
-  static const scenario::Pattern closing("&gt;");
-  const auto inside = [&](const std::string& quoted) {
-    return quoted == secret ? secret : quoted.substr(1, quoted.size() - 2);
-  };
-  std::set<std::string> all;
-  for (const std::string& each : {secret, inside(scenario::toml_string(secret)), inside(shell_word(secret))})
-    all.insert({each, markdown_text(each), markup(each),
-                closing.replaced(quotes.replaced(markup(each), "&quot;"), ">")});
-  std::vector<std::string> sorted(all.begin(), all.end());
-  std::ranges::stable_sort(sorted, std::greater(), &std::string::size);
-  return sorted;
-}
-
-void mask_sentences(nlohmann::ordered_json& value, bool is_sentence,
-                    const std::vector<std::string>& secrets) {
-  static const scenario::Pattern of_sentences(
-      "^(?:text|why|brief|story|log|thresholds|reasons|told|bugs|error|description|what|repeats|warnings|(?:"
-      "bounds_)?not_judged)$");
-  if (auto* const text = value.get_ptr<std::string*>(); text != nullptr && is_sentence)
-    *text = masked(std::move(*text), secrets);
-  if (!value.is_structured()) return;
-  for (const auto& [key, inner] : value.items())
-    mask_sentences(inner, of_sentences.is_in(key) || (is_sentence && key != "signature" && key != "kind"),
-                   secrets);
-}
-
-}  // namespace
-
-std::string masked(std::string text, const std::vector<std::string>& secrets) {
+/// A sentence may quote a secret as TOML or a shell does. Longer spellings come first.
+Masking::Masking(const std::vector<std::string>& secrets, Reader reader) : reader_(reader) {
+  std::set<std::string> all(secrets.begin(), secrets.end());
   for (const std::string& secret : secrets)
-    if (text.find(secret.front()) != std::string::npos ||
-        std::ispunct(static_cast<unsigned char>(secret.front())) != 0)
-      text = scenario::without_secrets(std::move(text), spellings_of(secret));
-  return text;
+    for (const std::string& quoted : {scenario::toml_string(secret), shell_word(secret)})
+      if (quoted != secret) all.insert(quoted.substr(1, quoted.size() - 2));
+  spellings_.assign(all.begin(), all.end());
+  std::ranges::stable_sort(spellings_, std::greater(), &std::string::size);
 }
 
-std::string masked_json(std::string text, const std::vector<std::string>& secrets) {
-  if (secrets.empty()) return text;
-  nlohmann::ordered_json json = nlohmann::ordered_json::parse(text);
-  mask_sentences(json, false, secrets);
-  return json_text(json);
+void Masking::mask(std::string& sentence) const {
+  sentence = scenario::without_secrets(std::move(sentence), spellings_);
+}
+
+void Masking::mask(Note& note) const { mask_all(note.subject, note.text, note.command); }
+
+void Masking::mask(WriteContext& context) const { mask(context.conclusion.notes); }
+
+void Masking::mask(measure::Finding& finding) const {
+  mask_all(finding.text, finding.log, finding.flaw.should, finding.counts_as);
+}
+
+void Masking::mask(measure::Programs& programs) const {
+  mask_all(programs.findings, programs.repeats, programs.unjudged, programs.inapplicable, programs.bounds,
+           programs.filter_error);
+}
+
+void Masking::mask(verdict::Judged& judged) const {
+  mask(judged.why);
+  mask_names(judged.that);
+}
+
+void Masking::mask(verdict::Change& change) const {
+  if (change.of == verdict::Change::Of::signature || change.of == verdict::Change::Of::finding)
+    mask_names(change.subject);
+}
+
+void Masking::mask(Result& result) const {
+  if (result.outcome.programs) mask(*result.outcome.programs);
+  mask_all(result.judgement.expectations, result.judgement.reasons, result.scenario.caveats);
+  mask_names(result.command, result.program);
+}
+
+void Masking::mask(Missing& missing) const {
+  mask(missing.why);
+  mask_names(missing.command, missing.scenario.name, missing.scenario.file);
+}
+
+void Masking::mask(Results& results) const { mask_all(results.results, results.missing); }
+
+void Masking::mask(Check& check) const {
+  mask_all(check.result, check.changes, check.told, check.reasons, check.gaps);
+  mask_names(check.against, check.show);
+}
+
+void Masking::mask(Checks& checks) const { mask_all(checks.all, checks.missing); }
+
+void Masking::mask(Row& row) const {
+  mask(row.result);
+  for (Setting& setting : row.settings) mask_names(setting.value);
+  if (row.standing) mask_names(row.standing->changes, row.standing->in);
+}
+
+void Masking::mask(Comparison& comparison) const { mask_all(comparison.rows, comparison.missing); }
+
+void Masking::mask(Limit& limit) const { mask(limit.loss.notes); }
+
+void Masking::mask(record::Example& example) const {
+  mask_all(example.text, example.thresholds, example.story, example.log);
+  mask_names(example.signature, example.same_as, example.repeat, example.why_known);
+}
+
+/// Masks the keys that quote a program.
+template <typename Value>
+void Masking::mask_items(std::map<record::Item, Value>& all) const {
+  using Of = record::Item::Of;
+  for (auto& [item, value] : std::exchange(all, {})) {
+    record::Item key = item;
+    if (key.of <= Of::warning || key.of == Of::assertion || key.of == Of::caveat || key.of == Of::entry)
+      mask_names(key.name);
+    all.emplace(std::move(key), std::move(value));
+  }
+}
+
+void Masking::mask(record::Facts& facts) const {
+  for (auto& [item, sighting] : facts.bugs) mask_all(sighting.text, sighting.brief);
+  mask_items(facts.bugs);
+  mask_items(facts.counts);
+}
+
+void Masking::mask(record::Record& record) const {
+  for (auto& [name, test] : record.tests) mask_all(test.text, test.brief, test.facts);
+  for (auto& [shard, part] : record.parts) mask(part.generated);
+  for (auto& [item, wanted] : record.wanted) mask(wanted.what);
+  mask(record.examples);
+  mask_items(record.examples);
+  mask_items(record.wanted);
+  mask_names(record.identity.program, record.identity.options);
+}
+
+void Masking::mask(Tried& tried) const {
+  record::Summary& summary = tried.summary;
+  for (record::Line& line : summary.lines) {
+    mask_all(line.text, line.brief);
+    mask_names(line.signature);
+  }
+  for (record::Bug& bug : summary.bugs) mask_all(bug.example, bug.more_evidence);
+  for (record::Gap& gap : summary.gaps) mask(gap.what);
+  mask(summary.caveats);
+  mask_names(summary.identity.program);
+  if (tried.record) mask(*tried.record);
 }
 
 }  // namespace hearsay::report

@@ -1,16 +1,85 @@
-// Summaries are made to be shown, so they mask secrets. Logs and packets stay as the nodes wrote them.
 #pragma once
+
+// Masks the secrets in results, before a format is written. Logs and packets stay as the nodes wrote them.
 
 #include <string>
 #include <vector>
 
+#include "results/report/check.hpp"
+#include "results/report/limit.hpp"
+#include "results/report/tried.hpp"
+
 namespace hearsay::report {
 
-/// Returns the text with "***" for each secret, also where Markdown, XML, JSON or a shell has escaped it.
-std::string masked(std::string text, const std::vector<std::string>& secrets);
+/// Puts "***" in the place of each secret in sentences and in quoted output. Programs read names, signatures
+/// and commands back, so those are masked only for people.
+class Masking {
+ public:
+  Masking(const std::vector<std::string>& secrets, Reader reader);
 
-/// Masks the sentences of a JSON text. Scripts and Hearsay read names, signatures, commands and scenarios
-/// back, so those stay.
-std::string masked_json(std::string text, const std::vector<std::string>& secrets);
+  bool has_secrets() const { return !spellings_.empty(); }
+
+  template <typename Value>
+  Value masked(Value value) const {
+    if (has_secrets()) mask(value);
+    return value;
+  }
+
+ private:
+  void mask(std::string& sentence) const;
+  void mask(Note& note) const;
+  void mask(WriteContext& context) const;
+  void mask(measure::Finding& finding) const;
+  void mask(measure::Programs& programs) const;
+  void mask(verdict::Judged& judged) const;
+  void mask(verdict::Change& change) const;
+  void mask(Result& result) const;
+  void mask(Missing& missing) const;
+  void mask(Results& results) const;
+  void mask(Check& check) const;
+  void mask(Checks& checks) const;
+  void mask(Row& row) const;
+  void mask(Comparison& comparison) const;
+  void mask(Limit& limit) const;
+  void mask(record::Example& example) const;
+  void mask(record::Facts& facts) const;
+  void mask(record::Record& record) const;
+  void mask(Tried& tried) const;
+
+  template <typename Value>
+  void mask(std::vector<Value>& all) const {
+    for (Value& each : all) mask(each);
+  }
+
+  template <typename Key, typename Value, typename Less>
+  void mask(std::map<Key, Value, Less>& all) const {
+    for (auto& each : all) mask(each.second);
+  }
+
+  template <typename... Values>
+  void mask_all(Values&... values) const {
+    (mask(values), ...);
+  }
+
+  template <typename... Values>
+  void mask_names(Values&... values) const {
+    if (reader_ == Reader::people) mask_all(values...);
+  }
+
+  template <typename Value>
+  void mask_items(std::map<record::Item, Value>& all) const;
+
+  std::vector<std::string> spellings_;
+  Reader reader_;
+};
+
+/// Returns the text of a format without the secrets.
+template <typename Subject>
+std::string write_masked(const FormatOf<Subject>& format, const Subject& subject, const WriteContext& context,
+                         const std::vector<std::string>& secrets) {
+  const Masking masking(secrets, format.reader);
+  return masking.has_secrets() ? format.write(masking.masked(subject), masking.masked(context))
+                               : format.write(subject, context);
+}
 
 }  // namespace hearsay::report

@@ -1,8 +1,14 @@
 #include "results/report/notes_text.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <algorithm>
 #include <array>
 
+#include "base/shown.hpp"
 #include "results/report/layout.hpp"
+#include "results/report/markdown.hpp"
+#include "results/report/xml_text.hpp"
 
 namespace hearsay::report {
 
@@ -20,9 +26,56 @@ std::string text_of_notes(const Notes& notes, const TextStyle& style) {
   return text;
 }
 
+std::string steps_for_notes(const Notes& notes, const TextStyle& style) {
+  std::string text;
+  for (const Note& note : notes) text += next_step("Worst run", note.command, style);
+  return text;
+}
+
 std::string text_of_end(const Conclusion& conclusion, std::optional<Duration> spent, const TextStyle& style) {
   return line_of_counts(conclusion.counts, spent, style) +
          (conclusion.verdict ? line_of_verdict(*conclusion.verdict, style) : "");
+}
+
+std::string markdown_of(const Conclusion& conclusion) {
+  std::string text =
+      conclusion.verdict ? fmt::format("**verdict: {}**. ", verdict::to_string(*conclusion.verdict)) : "";
+  text += markdown_text(conclusion.counts) + ".\n";
+  bool is_in_list = false;
+  for (const Note& note : conclusion.notes) {
+    text += fmt::format("{}- {} {}\n", is_in_list ? "" : "\n", mark_of(note.level),
+                        markdown_text(note.sentence()));
+    is_in_list = note.command.empty();
+    if (!is_in_list) text += markdown_code(note.command);
+  }
+  return text;
+}
+
+std::string html_of(const Notes& notes) {
+  constexpr std::array kClasses = {"fails", "warns", "warns", "quiet"};
+  std::string html;
+  for (const Note& note : notes)
+    html += fmt::format("<li><span class=\"{}\">{}</span> {}\n",
+                        kClasses.at(static_cast<std::size_t>(note.level)), mark_of(note.level),
+                        markup(note.sentence()));
+  return html.empty() ? "" : "<ul class=\"notes\">\n" + html + "</ul>\n";
+}
+
+std::string brief_of(const Conclusion& conclusion) {
+  constexpr std::array kNouns = {"failure", "inconclusive result", "warning", "gap"};
+  std::string text =
+      conclusion.verdict ? fmt::format("Verdict: {}. ", verdict::to_string(*conclusion.verdict)) : "";
+  const Notes& notes = conclusion.notes;
+  if (notes.empty()) return text;
+  text += fmt::format("{} {}", mark_of(notes.front().level), notes.front().sentence());
+  if (!text.ends_with('.')) text += '.';
+  std::vector<std::string> others;
+  for (std::size_t level = 0; level < kNouns.size(); ++level)
+    if (const auto count =
+            std::ranges::count(notes.begin() + 1, notes.end(), static_cast<Note::Level>(level), &Note::level);
+        count > 0)
+      others.push_back(shown_count(static_cast<std::uint64_t>(count), kNouns.at(level)));
+  return others.empty() ? text : fmt::format("{} Not shown: {}.", text, fmt::join(others, ", "));
 }
 
 }  // namespace hearsay::report

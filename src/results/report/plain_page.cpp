@@ -27,6 +27,7 @@ std::string_view head_of_plain_page() {
   th, small, .quiet { color: var(--quiet); font-weight: 400; } small { display: block; font-size: .9em; }
   th, .word { white-space: nowrap; } .number { text-align: right; white-space: nowrap; }
   .fails { color: var(--fails); fill: var(--fails); font-weight: 650; } .warns, .known { color: var(--warns); fill: var(--warns); }
+  .notes { margin: .3rem 0; padding: 0; list-style: none; } td .notes { font-size: .9em; }
   .tested { display: grid; grid-template-columns: repeat(auto-fit, minmax(15rem, 1fr)); gap: 2rem; align-items: start; }
   svg text { fill: var(--quiet); font-size: 15px; } svg path { fill: none; stroke: var(--grid); } svg .curve { stroke: var(--line); stroke-width: 2.5; }
 </style>

@@ -47,17 +47,39 @@ struct Results {
 /// The topic of the warning that a built-in protocol may differ from the real program.
 inline constexpr const char* kTopicOfModel = "model";
 
+/// The topic of the note that a fault never hit.
+inline std::string topic_of_missed(const std::string& fault) { return "fault." + fault; }
+
 /// Returns all that a reader must know of a result, in the order of the terminal.
 Notes notes_of(const Result& result);
 
 Conclusion conclude(const Results& results);
+
+/// How text is shown.
+struct TextStyle {
+  bool colour = false;     ///< The text may have ANSI colours.
+  std::size_t width = 80;  ///< characters per line
+  bool is_terminal = false;
+  bool has_details = false;  ///< It also has rare metrics, skipped checks and the rules of the statistics.
+};
+
+/// What a format gets besides the results.
+struct WriteContext {
+  Conclusion conclusion = {};
+  TextStyle style = {};   ///< That of the terminal.
+  std::string path = {};  ///< The file to write. Links are relative to it.
+};
+
+/// A format for people shows the notes of the conclusion. One for programs has fixed keys or columns.
+enum class Reader : std::uint8_t { people, programs };
 
 /// A format in which `--NAME FILE` writes a `Subject`.
 template <typename Subject>
 struct FormatOf {
   std::string_view name;     ///< "json"
   std::string_view summary;  ///< one line for `hearsay list formats` and the help
-  std::string (*write)(const Subject& subject);
+  Reader reader;
+  std::string (*write)(const Subject& subject, const WriteContext& context);
 };
 
 using Format = FormatOf<Results>;
@@ -74,33 +96,21 @@ std::string to_json(const std::vector<Result>& results, bool several = false,
 std::string to_json(const Missing& missing);
 
 /// A page that lists the scenarios of a suite. `files` has the files to link, by the index of a result.
-/// `path` is the file of the page.
 std::string index_page(const Results& results, const std::multimap<std::size_t, std::string>& files,
-                       const std::string& path);
+                       const WriteContext& context);
 
 /// One row per version of every result, under a header line (RFC 4180): scenario, world, run, seed, version,
 /// end, published_ms, latency_ms (empty for lost and open), required, holding, learnings, sent, taken
 /// (messages dropped on the way to nodes that lack it), refused.
 std::string to_csv(const std::vector<Result>& results);
 
-/// JUnit XML: one suite for each result, with one case for each expectation, and one for the evidence.
-std::string to_junit(const Results& results);
-
-/// For the summary of a CI job: a table of verdicts, then one section per result, with its expectations, the
-/// evidence of its faults, its lost versions and the command that repeats it.
-std::string to_markdown(const Results& results);
-
-/// How text is shown.
-struct TextStyle {
-  bool colour = false;     ///< The text may have ANSI colours.
-  std::size_t width = 80;  ///< characters per line
-  bool is_terminal = false;
-  bool has_details = false;  ///< It also has rare metrics, skipped checks and the rules of the statistics.
-};
+/// For the summary of a CI job: the conclusion, a table of verdicts, then one section per result, with its
+/// expectations, the evidence of its faults, its lost versions and the command that repeats it.
+std::string to_markdown(const Results& results, const WriteContext& context);
 
 /// One result for people: its faults, expectations and metrics, and its lost versions. It has no heading and
 /// no verdict.
-std::string to_text(const Result& result, const TextStyle& style);
+std::string to_text(const Result& result, const TextStyle& style, bool has_notes = true);
 
 /// Returns "1 of 2 expectations failed in 266 runs".
 std::string counts_in_words(const Result& result);

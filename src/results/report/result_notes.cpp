@@ -62,7 +62,12 @@ void add_notes_of_programs(const measure::Outcome& outcome, Notes& all) {
 
 Notes notes_of(const Result& result) {
   Notes all = notes_of_expectations(result);
-  for (const std::string& reason : result.judgement.reasons) all.push_back({Level::inconclusive, reason});
+  const verdict::Judgement& judgement = result.judgement;
+  for (std::size_t i = 0; i < judgement.reasons.size(); ++i)
+    all.push_back(
+        {.level = Level::inconclusive,
+         .text = judgement.reasons[i],
+         .topic = judgement.missed_faults.contains(i) ? topic_of_missed(judgement.missed_faults.at(i)) : ""});
   for (const std::string& bug : result.judgement.bugs) all.push_back({Level::failure, bug_report(bug)});
   add_notes_of_programs(result.outcome, all);
   for (const std::string& caveat : verdict::caveats_of(result.scenario))

@@ -1,11 +1,9 @@
 #include <fmt/format.h>
 
-#include "base/check.hpp"
 #include "base/unicode.hpp"
 #include "results/report/markdown.hpp"
+#include "results/report/notes_text.hpp"
 #include "results/report/result_tables.hpp"
-#include "results/verdict/caveats.hpp"
-#include "results/verdict/unchecked.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -24,13 +22,6 @@ std::string how_to_repeat(const std::string& command) {
   return command.empty() ? "" : "\nTo reproduce:\n" + markdown_code(command);
 }
 
-std::vector<std::string> bugs(const verdict::Judgement& judgement) {
-  std::vector<std::string> all;
-  all.reserve(judgement.bugs.size());
-  for (const std::string& bug : judgement.bugs) all.push_back(bug_report(bug));
-  return all;
-}
-
 Table descriptions_of(const Result& result) {
   Table table({{"fault", Align::left}, {"what it does", Align::left}});
   for (const measure::Evidence& fault : result.outcome.faults)
@@ -44,22 +35,19 @@ std::string section(const Result& result) {
   if (!judgement.expectations.empty()) text += '\n' + expectations_of(result).markdown();
   if (!result.scenario.faults.empty()) text += '\n' + descriptions_of(result).markdown();
   if (!result.outcome.faults.empty()) text += '\n' + faults_of(result.outcome).markdown();
-  if (const std::string note = verdict::unchecked(result.scenario).text(); !note.empty())
-    text += list({note});
-  return text + list(verdict::caveats_of(result.scenario)) + list(judgement.reasons) + list(bugs(judgement)) +
-         list(lost_versions(result.outcome)) + how_to_repeat(result.command);
+  return text + list(lost_versions(result.outcome)) + how_to_repeat(result.command);
 }
 
 std::string section(const Missing& missing) {
   if (missing.why.empty()) return heading(missing.scenario, "not run");
-  return heading(missing.scenario, "no result") + list({missing.why}) + how_to_repeat(missing.command);
+  return heading(missing.scenario, "no result") + how_to_repeat(missing.command);
 }
 
 }  // namespace
 
-std::string to_markdown(const Results& results) {
-  std::string text;
-  if (!results.results.empty()) text = summary_of(results.results, results.missing, {}).markdown();
+std::string to_markdown(const Results& results, const WriteContext& context) {
+  std::string text = markdown_of(context.conclusion);
+  if (!results.results.empty()) text += '\n' + summary_of(results.results, results.missing, {}).markdown();
   for (const Result& result : results.results) text += section(result);
   for (const Missing& missing : results.missing) text += section(missing);
   return text;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/shown.hpp"
+#include "results/report/notes_text.hpp"
 #include "results/report/plain_page.hpp"
 #include "results/report/tried.hpp"
 #include "results/report/xml_text.hpp"
@@ -31,12 +32,19 @@ class PageOfHistory {
   }
 
   std::string html() const {
-    std::string html = fmt::format(
-        "<h1>{}</h1>\n<p class=\"quiet\">{}{}{}</p>\n", title(), shown_count(trends_.size(), "signature"),
-        has_nights_ ? fmt::format(" in {} of {}", shown_count(history_.runs, "run"),
-                                  shown_count(history_.nights.size(), "night"))
-                    : "",
-        last_.unfinished.empty() ? "" : ". The search is not finished");
+    std::string html =
+        fmt::format("<h1>{}</h1>\n<p class=\"quiet\">Verdict: {}. {}{}{}</p>\n", title(),
+                    verdict::to_string(last_.verdict), shown_count(trends_.size(), "signature"),
+                    has_nights_ ? fmt::format(" in {} of {}", shown_count(history_.runs, "run"),
+                                              shown_count(history_.nights.size(), "night"))
+                                : "",
+                    last_.unfinished.empty() ? "" : ". The search is not finished");
+    Notes notes = conclusion_.notes;  // The table of signatures and the gaps follow.
+    std::erase_if(notes, [](const Note& note) {
+      return note.level == Note::Level::not_checked ||
+             (note.has_case && note.level != Note::Level::inconclusive);
+    });
+    html += html_of(notes);
     if (!trends_.empty()) html += "<h2>Failures and warnings</h2>\n" + signatures();
     html += properties();
     html += fmt::format("<h2>{}</h2>\n<p{}>{}</p>\n{}\n",
@@ -172,11 +180,9 @@ class PageOfHistory {
       return html + fmt::format("<p class=\"quiet\">The failure ended the search, so it skipped {}.</p>\n",
                                 shown_count(last_.tests.skipped, "test"));
     std::string open;
-    for (const record::Line& line : last_.lines)
-      if (line.end == record::Line::End::not_run)
-        open += fmt::format("<tr><td>{}<td>{}\n", markup(line.test), markup(line.text));
-    for (const record::Gap& gap : last_.gaps)
-      open += fmt::format("<tr><td>{}<td>needs {}\n", markup(gap.what), markup(gap.needs));
+    for (const Note& note : conclusion_.notes)
+      if (note.level == Note::Level::not_checked)
+        open += fmt::format("<tr><td>{}<td>{}\n", markup(note.subject), markup(note.text));
     if (open.empty()) return html;
     return html + fmt::format("<h2>Not tested{}</h2>\n<table><tr><th>what<th>why\n{}</table>\n",
                               has_nights_ ? " last night" : "", open);
@@ -210,6 +216,7 @@ class PageOfHistory {
   const std::vector<record::Trend>& trends_ = history_.trends;
   const record::Record& record_ = nights_.all[history_.nights.back()].record;
   record::Summary last_ = record::summarize(record_);
+  Conclusion conclusion_ = conclude(last_);
   bool has_nights_ = history_.nights.size() > 1;
 };
 

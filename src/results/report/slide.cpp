@@ -16,8 +16,8 @@
 #include "results/report/check.hpp"
 #include "results/report/comparison_cells.hpp"
 #include "results/report/next_setting.hpp"
+#include "results/report/notes_text.hpp"
 #include "results/report/slide_labels.hpp"
-#include "results/verdict/doubt.hpp"
 #include "results/verdict/rates.hpp"
 
 namespace hearsay::report {
@@ -183,10 +183,9 @@ std::string subject_of(const Comparison& comparison) {
 /// The changes for which a row is worse than the reference.
 std::vector<verdict::Change> regressions_of(const Row& row) {
   std::vector<verdict::Change> all = row.standing ? row.standing->changes : std::vector<verdict::Change>();
-  std::erase_if(all, [](const verdict::Change& each) {
-    return !each.worse || each.of == verdict::Change::Of::expectation ||
-           each.of == verdict::Change::Of::signature;
-  });
+  std::erase_if(all, [](const verdict::Change& each) { return !each.worse; });
+  std::ranges::stable_partition(
+      all, [](const verdict::Change& each) { return each.of == verdict::Change::Of::signature; });
   return all;
 }
 
@@ -231,8 +230,11 @@ bool tell_worse_row(const Comparison& comparison, const std::string& key, const 
   if (worse == nullptr) return false;
   std::vector<std::string> losses;
   for (const verdict::Change& each : regressions_of(*worse))
-    losses.push_back(fmt::format("{} from {} to {}", name(each), shown_value(each, each.before),
-                                 shown_value(each, each.now)));
+    losses.push_back(each.of == verdict::Change::Of::signature ? "a new failure"
+                     : each.of == verdict::Change::Of::expectation
+                         ? change_text(each)
+                         : fmt::format("{} from {} to {}", name(each), shown_value(each, each.before),
+                                       shown_value(each, each.now)));
   const std::string value = value_in(comparison, *worse, key);
   slide.headline = fmt::format("Worse {} {}: {}", key.empty() ? "in" : "at",
                                labels.at(key).place(value, losses_of(worse->result)), losses.front());
@@ -334,9 +336,7 @@ Slide slide_of(const Comparison& comparison) {
   if (slide.has_rate)
     slide.below +=
         next_setting(comparison, key, labels.at(key)) + "Bars: 95 % confidence intervals of the true rate.";
-  if (std::ranges::any_of(comparison.rows,
-                          [](const Row& row) { return verdict::has_lagged(row.result.outcome); }))
-    slide.below.insert(0, "The machine lagged, so latencies may be too long. ");
+
   return slide;
 }
 
@@ -373,6 +373,14 @@ Slide slide_of(const Limit& limit) {
   if (!up_to) slide.headline += " on";
   slide.breaking = {axis.position(breaks->holds), axis.position(breaks->fails), labels.tick(breaks->holds)};
   return slide;
+}
+
+void add_conclusion(const Conclusion& conclusion, Slide& slide) {
+  const std::string brief = brief_of(conclusion);
+  if (!conclusion.notes.empty() && conclusion.notes.front().level <= Note::Level::inconclusive)
+    slide.alert = brief;
+  else
+    slide.footnote += (brief.empty() || slide.footnote.empty() ? "" : " ") + brief;
 }
 
 }  // namespace hearsay::report

@@ -56,12 +56,17 @@ struct Slide {
   std::vector<Panel> panels = {};  ///< at most four
   bool has_rate = true;            ///< else it has only panels
   std::string footnote = {};       ///< It says what was dropped, and by which faults.
+  std::string alert = {};          ///< A failure or an inconclusive result. It stands above the headline.
 };
 
 Slide slide_of(const Comparison& comparison);
 Slide slide_of(const Limit& limit);
 
-/// An SVG of 1600 by 900, or higher for a long footnote. It is light or dark, as the viewer's system is.
+/// Adds the verdict and the worst note: as an alert, or to the footnote if it is no worse than a warning.
+void add_conclusion(const Conclusion& conclusion, Slide& slide);
+
+/// An SVG of 1600 by 900, or higher for an alert or a long footnote. It is light or dark, as the viewer's
+/// system is.
 std::string to_svg(const Slide& slide);
 
 /// An HTML page with only that picture.

@@ -27,12 +27,13 @@ constexpr double kApart = 100;  // least distance of texts on the axis
 constexpr double kLetter = 13;  // the usual width of a letter there
 
 constexpr std::string_view kStyle = R"(<style>
-  svg { --ground: #f7f8fa; --text: #151922; --quiet: #59616f; --grid: #dce0e7; --line: #2c40b8; --other: #7f8897; background: var(--ground); }
+  svg { --ground: #f7f8fa; --text: #151922; --quiet: #59616f; --grid: #dce0e7; --line: #2c40b8; --other: #7f8897; --alert: #b3261e; background: var(--ground); }
   @media (prefers-color-scheme: dark) {
-    svg { --ground: #0e1117; --text: #e8ebf1; --quiet: #9aa4b4; --grid: #272e3a; --line: #93a3ff; --other: #6b7585; }
+    svg { --ground: #0e1117; --text: #e8ebf1; --quiet: #9aa4b4; --grid: #272e3a; --line: #93a3ff; --other: #6b7585; --alert: #ff8a80; }
   }
   text { fill: var(--quiet); font-size: 22px; }
   .headline { fill: var(--text); font-size: 44px; font-weight: 650; letter-spacing: -1px; }
+  .alert { fill: var(--alert); font-size: 24px; }
   .below { font-size: 24px; }
   .grid { stroke: var(--grid); stroke-width: 1.5; }
   .rate { stroke: var(--other); stroke-width: 3; fill: none; }
@@ -294,12 +295,16 @@ std::string to_svg(const Slide& slide) {
                     slide.lines.size() > 1 && !has_panels ? 260 : 40);
   double end = kBottom + (has_panels && slide.lines.size() > 1 ? 146 : 112);
   const std::string footnote = paragraph("footnote", end, 28, 118, slide.footnote);
+  double above = 0;
+  const std::string alert = paragraph("alert", above, 30, 108, slide.alert);
+  const double top = alert.empty() ? 0 : -above - 20;
   std::string svg = fmt::format(
-      "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 1600 {}\" role=\"img\" "
+      "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 {} 1600 {}\" role=\"img\" "
       "font-family=\"Inter, system-ui, 'Segoe UI', Roboto, Helvetica, Arial, sans-serif\">\n",
-      footnote.empty() ? 900 : end - 10);
+      top, (footnote.empty() ? 900 : end - 10) - top);
   svg += fmt::format("<title>{}</title>\n<desc>{}</desc>\n", markup(slide.headline), markup(slide.below));
   svg += kStyle;
+  if (!alert.empty()) svg += fmt::format("<g transform=\"translate(0 {})\">\n{}</g>\n", top + 50, alert);
   double y = 76;
   svg += paragraph("headline", y, 50, 54, slide.headline);
   y -= 4;

@@ -6,12 +6,15 @@
 #include <optional>
 #include <utility>
 
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "results/report/characters.hpp"
 #include "results/report/markdown.hpp"
 
 namespace hearsay::report {
 namespace {
+
+constexpr std::size_t kWideEnough = 25;  // for any figure, and for a name in several lines
 
 std::string padded(const std::string& cell, std::size_t to, Align align) {
   const std::string space(to - width(cell), ' ');
@@ -69,34 +72,66 @@ std::vector<std::string> broken(std::string_view cell, std::size_t room) {
   return lines;
 }
 
-/// The width of a line whose cells have these widths, each at most `most`.
-std::size_t taken(const std::vector<std::size_t>& widths, std::size_t most = std::string::npos) {
+/// With `has_parts`, each part of a name counts as a word.
+std::size_t widest_word(std::string_view text, bool has_parts = false) {
+  std::size_t widest = 0;
+  for (std::size_t begin = 0, end = 1; end <= text.size(); ++end)
+    if (end == text.size() || begins_word(text, end) || (has_parts && begins_part(text, end))) {
+      widest = std::max(widest, width(trimmed(text.substr(begin, end - begin))));
+      begin = end;
+    }
+  return widest;
+}
+
+/// The width of a line whose cells have these widths, each cut to its `most`.
+std::size_t taken(const std::vector<std::size_t>& widths, const std::vector<std::size_t>& most) {
   std::size_t sum = 0;
-  for (const std::size_t width : widths)
-    if (width > 0) sum += std::min(width, most) + (sum > 0 ? 2 : 0);
+  for (std::size_t i = 0; i < widths.size(); ++i)
+    if (widths[i] > 0) sum += std::min(widths[i], most[i]) + (sum > 0 ? 2 : 0);
   return sum;
 }
 
 }  // namespace
 
+/// Values are aligned to the right. Only a long one wraps, between its words. Elsewhere a long word may
+/// break.
+std::size_t Table::least_width(std::size_t column) const {
+  std::size_t least = std::min(widest_word(columns_[column].header, true), kWideEnough);
+  for (const auto& row : rows_) {
+    const std::size_t word = widest_word(row[column]);
+    least = std::max(least, columns_[column].align == Align::left
+                                ? std::min(word, kWideEnough)
+                                : std::max(word, std::min(width(row[column]), kWideEnough)));
+  }
+  return least;
+}
+
 /// How wide each column is; 0: it is left out.
 std::vector<std::size_t> Table::widths_within(std::size_t room) const {
-  constexpr std::size_t kEnough = 25;  // for any figure, and for a name in several lines
   std::vector<std::size_t> widths = this->widths();
   const auto rank = [&](std::size_t column) { return widths[column] > 0 ? columns_[column].rank : 0; };
   for (std::size_t column = 0; column < columns_.size(); ++column)
     if (columns_[column].rank > 0 && says_nothing(column)) widths[column] = 0;
-  while (taken(widths, kEnough) > room) {
+  std::vector<std::size_t> floors;
+  std::vector<std::size_t> enough;
+  for (std::size_t column = 0; column < columns_.size(); ++column) {
+    floors.push_back(std::max<std::size_t>(least_width(column), 1));
+    enough.push_back(std::max(floors.back(), kWideEnough));
+  }
+  while (taken(widths, enough) > room) {
     std::size_t least = 0;
     for (std::size_t column = 1; column < columns_.size(); ++column)
       if (rank(column) > rank(least)) least = column;
     if (rank(least) == 0) break;
     widths[least] = 0;
   }
-  while (taken(widths) > room) {
-    std::size_t& widest = *std::ranges::max_element(widths);
-    if (widest <= 2) break;  // the room of one Chinese sign
-    --widest;
+  while (taken(widths, widths) > room) {
+    std::size_t* widest = nullptr;
+    for (std::size_t column = 0; column < columns_.size(); ++column)
+      if (widths[column] > floors[column] && (widest == nullptr || widths[column] > *widest))
+        widest = &widths[column];
+    if (widest == nullptr) break;
+    --*widest;
   }
   return widths;
 }
@@ -136,15 +171,26 @@ std::string Table::lines(const std::vector<std::string>& cells, std::string_view
   return text;
 }
 
-std::string Table::markdown() const {
+std::set<std::size_t> Table::columns_within(std::size_t width) const {
+  const std::vector<std::size_t> widths = widths_within(width);
+  std::set<std::size_t> shown;
+  for (std::size_t column = 0; column < widths.size(); ++column)
+    if (widths[column] > 0) shown.insert(column);
+  return shown;
+}
+
+std::string Table::markdown(const std::set<std::size_t>& only) const {
   std::vector<std::string> headers;
   std::vector<Align> aligns;
-  for (const Column& column : columns_) {
-    headers.emplace_back(column.header);
-    aligns.push_back(column.align);
+  std::vector<std::vector<std::string>> rows(rows_.size());
+  for (std::size_t column = 0; column < columns_.size(); ++column) {
+    if (!only.empty() && !only.contains(column)) continue;
+    headers.push_back(columns_[column].header);
+    aligns.push_back(columns_[column].align);
+    for (std::size_t row = 0; row < rows.size(); ++row) rows[row].push_back(rows_[row][column]);
   }
   std::string text = markdown_line(headers) + markdown_rule(aligns);
-  for (const auto& row : rows_) text += markdown_line(row);
+  for (const auto& row : rows) text += markdown_line(row);
   return text;
 }
 

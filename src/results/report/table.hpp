@@ -3,6 +3,7 @@
 // Text in aligned columns, with colours.
 
 #include <cstddef>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,17 +29,22 @@ class Table {
   /// One cell a column.
   void add(std::vector<std::string> cells) { rows_.push_back(std::move(cells)); }
 
-  /// The table as text. Each line begins with `indent` and has at most `width` columns. If there is no room,
-  /// columns are left out by rank; then long cells are wrapped. There is no header line if all headers are
-  /// empty.
+  /// The table as text. Each line begins with `indent`. If `width` is too small, columns are left out by
+  /// rank; then long cells are wrapped. No value is cut in two, even if a line then gets too long. There is
+  /// no header line if all headers are empty.
   std::string text(std::string_view indent, std::size_t width) const;
 
-  /// The table in Markdown for GitHub and GitLab, with escaped cells.
-  std::string markdown() const;
+  /// Returns the indices of the columns that `text` shows.
+  std::set<std::size_t> columns_within(std::size_t width) const;
+
+  /// The table in Markdown for GitHub and GitLab, with escaped cells. It has `only` these columns, or else
+  /// all.
+  std::string markdown(const std::set<std::size_t>& only = {}) const;
 
  private:
   bool says_nothing(std::size_t column) const;
   std::vector<std::size_t> widths() const;
+  std::size_t least_width(std::size_t column) const;
   std::vector<std::size_t> widths_within(std::size_t room) const;
   std::string lines(const std::vector<std::string>& cells, std::string_view indent,
                     const std::vector<std::size_t>& widths) const;

@@ -98,7 +98,7 @@ TestSuite test_suite(const Result& result) {
   const std::vector<verdict::Judged>& judged = result.judgement.expectations;
   for (std::size_t i = 0; i < judged.size(); ++i)
     suite.cases.push_back(test_case(judged[i], place(result.scenario, i), result.command));
-  suite.out = to_text(result, {.has_details = true});
+  suite.out = to_text(result, {.has_details = true}, false);
   return suite;
 }
 

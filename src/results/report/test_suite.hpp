@@ -54,12 +54,20 @@ std::vector<TestSuite> test_suites(const Comparison& comparison);
 std::vector<TestSuite> test_suites(const Checks& checks);
 
 /// JUnit XML by the schema of Jenkins (junit-10.xsd); GitLab reads a part of it. CI systems identify a case
-/// by the names of suite and case. So the second case of the same name gets " (2)".
-std::string junit_xml(std::vector<TestSuite> suites);
+/// by the names of suite and case. So the second case of the same name gets " (2)". The output of each suite
+/// begins with its notes.
+std::string junit_xml(std::vector<TestSuite> suites, const Conclusion& conclusion);
 
 /// Workflow commands for GitHub Actions, one line for each case that did not pass and was not skipped. GitHub
-/// shows them at their places in the scenario.
-std::string annotations(const std::vector<TestSuite>& suites);
+/// shows them at their places in the scenario. The other notes share one line for each level.
+std::string annotations(const std::vector<TestSuite>& suites, const Conclusion& conclusion);
+
+/// Annotations as a format. They go to the terminal, so no table of formats has them.
+template <typename Subject>
+inline constexpr FormatOf<Subject> kAnnotations = {
+    "annotations", "", Reader::people, [](const Subject& subject, const WriteContext& context) {
+      return annotations(test_suites(subject), context.conclusion);
+    }};
 
 /// The same for bad input. Errors in a scenario have a place, errors of usage do not.
 std::string annotations(const InputError& error);

@@ -122,8 +122,8 @@ std::string expectations(const Result& result, const TextStyle& style) {
                             style);
 }
 
-std::string checks_in(const Result& result, const TextStyle& style) {
-  Notes notes = notes_of(result);
+std::string checks_in(const Result& result, const TextStyle& style, bool has_notes) {
+  Notes notes = has_notes ? notes_of(result) : Notes();
   std::erase_if(notes, std::mem_fn(&Note::has_case));
   const std::string text = expectations(result, style) + text_of_notes(notes, style);
   return text.empty() ? "" : "\nExpectations\n" + text;
@@ -140,10 +140,10 @@ std::string end_of_log(const measure::Finding& crash) {
   return text;
 }
 
-std::string to_text(const Result& result, const TextStyle& style) {
+std::string to_text(const Result& result, const TextStyle& style, bool has_notes) {
   return (result.program.empty() ? ""
                                  : wrapped("program: " + printable(result.program), 2, style.width) + '\n') +
-         faults_in(result, style) + checks_in(result, style) + first_crash(result.outcome) + '\n' +
+         faults_in(result, style) + checks_in(result, style, has_notes) + first_crash(result.outcome) + '\n' +
          metrics_of(result, style.has_details).text("", style.width) + lost(result.outcome, style) +
          repeats(result.outcome, style);
 }

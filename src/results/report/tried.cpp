@@ -12,6 +12,7 @@
 #include "base/unicode.hpp"
 #include "results/record/files.hpp"
 #include "results/report/markdown.hpp"
+#include "results/report/notes_text.hpp"
 #include "results/report/result_object.hpp"
 #include "results/report/table.hpp"
 
@@ -165,11 +166,11 @@ std::string to_json(const Tried& tried) {
         timeless ? nlohmann::ordered_json(record::object_of(*timeless)) : nlohmann::ordered_json()}});
 }
 
-std::string to_markdown(const Tried& tried) {
+std::string to_markdown(const Tried& tried, const WriteContext& context) {
   const record::Summary& summary = tried.summary;
   std::string text = fmt::format("### {}: {}\n\n", markdown_text(printable(summary.identity.program)),
                                  verdict::to_string(summary.verdict));
-  for (const std::string& caveat : summary.caveats) text += markdown_text(printable(caveat)) + ".\n\n";
+  text += markdown_of(context.conclusion) + '\n';
   Table rows({{"test", Align::left}, {"result", Align::left}, {"what was seen", Align::left}});
   for (const record::Line& line : summary.lines)
     rows.add({printable(line.test), word_of_end(line.end), printable(line.text)});
@@ -185,7 +186,7 @@ std::string to_markdown(const Tried& tried) {
   return text;
 }
 
-TestSuite test_suite(const Tried& tried) {
+std::vector<TestSuite> test_suites(const Tried& tried) {
   const record::Summary& summary = tried.summary;
   TestSuite suite = {.name = fmt::format("{} {}", tried.command(), summary.identity.program),
                      .file = "",
@@ -216,7 +217,7 @@ TestSuite test_suite(const Tried& tried) {
     }
     add_case(std::move(each), suite.cases);
   }
-  return suite;
+  return {suite};
 }
 
 }  // namespace hearsay::report

@@ -64,13 +64,18 @@ std::string_view word_of(record::Item::Of standing);
 std::string to_text(const std::vector<record::History>& histories, std::size_t width);
 
 std::string to_json(const Tried& tried);
-std::string to_markdown(const Tried& tried);
+std::string to_markdown(const Tried& tried, const WriteContext& context);
 
 /// One case for each line. A test without a result is an error only if the verdict is inconclusive.
-TestSuite test_suite(const Tried& tried);
+std::vector<TestSuite> test_suites(const Tried& tried);
 
 /// Returns a page of HTML that needs no other file, and no script. `path` is the file of the page.
 std::string to_html(const record::Nights& nights, const std::vector<record::History>& histories,
                     const std::string& path);
+
+using SearchFormat = FormatOf<Tried>;
+
+/// json, junit, markdown and html, in this order. The last one needs a record.
+const std::vector<SearchFormat>& search_formats();
 
 }  // namespace hearsay::report

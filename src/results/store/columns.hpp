@@ -18,7 +18,7 @@
 namespace hearsay::store {
 
 /// The released schemas, by their `user_version`. Hearsay reads all of them, and writes the present one.
-enum class Schema { first = 1, second = 4, third = 5, fourth = 6, present = 7 };
+enum class Schema { first = 1, second = 4, third = 5, fourth = 6, fifth = 7, present = 8 };
 
 /// What measured a row.
 struct Origin {
@@ -66,7 +66,8 @@ struct Totals {
   std::string program = {};
   int method = 0;
   bool has_programs = false;
-  measure::Programs programs = {};  ///< its findings and figures have tables of their own
+  measure::Programs programs = {};          ///< its findings and figures have tables of their own
+  std::optional<std::string> details = {};  ///< See details.hpp. A row of an earlier schema has none.
 };
 
 template <Of<Totals> Record, typename Each>
@@ -92,6 +93,7 @@ void each_column(Record& totals, Each&& each, Schema schema = Schema::present) {
   auto& figures = programs.maelstrom;
   for_all(each, figures.operations, figures.answered, figures.messages, figures.stable, figures.stale,
           figures.lost, figures.median, figures.p95, figures.p99, figures.max);
+  if (schema > Schema::fifth) each(totals.details);
 }
 
 /// A record of `versions`. A finished row has no open versions: a version that did not commit is lost.

@@ -12,6 +12,7 @@
 #include "base/errors.hpp"
 #include "results/store/checksum.hpp"
 #include "results/store/columns.hpp"
+#include "results/store/details.hpp"
 #include "results/store/earlier.hpp"
 #include "results/store/fields.hpp"
 
@@ -60,12 +61,14 @@ Totals totals_of(const Measured& measured) {
     totals.programs = *programs;
   }
   if (outcome.trace_digest) totals.trace_digest = to_string(*outcome.trace_digest);
+  if (measured.has_details) totals.details = write_details(measured);
   return totals;
 }
 
 Measured measured_of(const Totals& totals) {
   Measured measured;
   measured.theory = totals.theory;
+  measured.has_details = totals.details.has_value();
   Outcome& outcome = measured.outcome;
   outcome.world = totals.world;
   outcome.seed = totals.seed;
@@ -299,7 +302,8 @@ Measured read_row(Database& database, std::int64_t row, Schema schema, const std
     apart = read_list<measure::Apart>(database, "apart", row, "apart");
     read_numbers(records_of(database, "behind", row, "apart, place"), apart, &measure::Apart::behind);
   }
-  if (checksum_of(totals, outcome, schema) != checksum || !is_whole(outcome))
+  if (checksum_of(totals, outcome, schema) != checksum || !is_whole(outcome) ||
+      (totals.details && !read_details(*totals.details, measured)))
     throw InputError(
         fmt::format("{}: is damaged: the results of row {} are not what was measured", database.path(), row));
   return measured;

@@ -15,6 +15,8 @@ struct Measured {
   measure::Outcome outcome;           ///< of runs that all ended by themselves
   std::optional<double> theory = {};  ///< the exact chance that a version commits, where it is known
   Origin origin = {};
+  std::vector<std::string> caveats = {};  ///< Those of the scenario. Its text does not have them.
+  bool has_details = true;  ///< Rows from before schema 8 lack signatures, and why checks were skipped.
 };
 
 /// Writes the results of a row. Call this within a transaction.

@@ -40,19 +40,18 @@ std::string cause(const Evidence& fault, const scenario::Fault& rule, Duration f
 
 }  // namespace
 
-std::vector<std::string> faults_without_hit(const scenario::Scenario& scenario,
-                                            const measure::Outcome& outcome) {
+void add_faults_without_hit(const scenario::Scenario& scenario, const measure::Outcome& outcome,
+                            Judgement& judgement) {
   HEARSAY_CHECK(scenario.faults.size() == outcome.faults.size(), "an outcome has evidence of every fault");
-  std::vector<std::string> reasons;
   for (std::size_t i = 0; i < outcome.faults.size(); ++i) {
     const Evidence& fault = outcome.faults[i];
     if (fault.off || scenario.faults[i].is_optional || fault.hit > fault.added) continue;
-    reasons.push_back(fmt::format(
+    judgement.missed_faults[judgement.reasons.size()] = fault.name;
+    judgement.reasons.push_back(fmt::format(
         "fault {} never hit{}", quote(fault.name),
         fault.added > 0 ? fmt::format(" in seed {}; added runs count only for rates", outcome.seed)
                         : ": " + cause(fault, scenario.faults[i], scenario.publish.interval)));
   }
-  return reasons;
 }
 
 std::vector<std::string> faults_off_their_chance(const measure::Outcome& outcome) {

@@ -12,9 +12,9 @@
 
 namespace hearsay::verdict {
 
-/// One sentence for each fault that could have hit something and did not. It says why.
-std::vector<std::string> faults_without_hit(const scenario::Scenario& scenario,
-                                            const measure::Outcome& outcome);
+/// Adds a reason for each fault that never hit, unless it is off or optional.
+void add_faults_without_hit(const scenario::Scenario& scenario, const measure::Outcome& outcome,
+                            Judgement& judgement);
 
 /// One sentence for each fault with independent draws whose number of hits cannot be chance: it has a
 /// probability below 10^-9. Only a bug explains that.

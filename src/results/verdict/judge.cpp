@@ -115,8 +115,7 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
     judgement.reasons.push_back(
         fmt::format("not everything was checked: the cluster could not go on, and {} came after that",
                     shown_count(outcome.programs->unjudged_steps, "step")));
-  for (std::string& reason : faults_without_hit(scenario, outcome))
-    judgement.reasons.push_back(std::move(reason));
+  add_faults_without_hit(scenario, outcome, judgement);
   judgement.bugs = faults_off_their_chance(outcome);
   judgement.verdict = worst(judgement);
   return judgement;

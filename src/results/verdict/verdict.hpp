@@ -3,6 +3,7 @@
 // Judges what was measured: pass, fail or inconclusive.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -53,6 +54,8 @@ struct Judgement {
                                      ///< say: an interruption, no version to judge, faults without a hit
   std::vector<std::string> bugs;     ///< findings that only a bug in Hearsay explains; then the verdict is at
                                      ///< best inconclusive, and the exit code says "bug"
+  std::map<std::size_t, std::string>
+      missed_faults;  ///< For each reason about a fault without a hit, its name.
 };
 
 /// The probability that a command fails although all rates are good.

@@ -295,7 +295,8 @@ struct NodesKeys : KeysOfTable {
            format_duration(plain().programs.start_within) + "; 1m for servers"});
   DeclaredKey secrets = add("secrets", "a table such as { API_TOKEN = [\"environment\", \".env\"] }",
                             {"where to find each variable that a text names as <secret:API_TOKEN>: in the "
-                             "environment, or in files of variables",
+                             "environment, or in files of variables. An entry { file, match, index } names a "
+                             "match of a pattern in a file, counted from 0",
                              "none"});
   TypedKey<Duration> hangs_after =
       add("hangs_after", duration(1, "1m"),

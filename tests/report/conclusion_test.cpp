@@ -1,0 +1,153 @@
+// Plants each level of note in each command, and looks for it in every format for people.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <map>
+#include <string>
+
+#include "results/report/masking.hpp"
+#include "tests/report/formats.hpp"
+#include "tests/report/results.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class PlantedNote : public ::testing::TestWithParam<Note::Level> {
+ protected:
+  using Level = Note::Level;
+
+  /// Each format escapes some character of it.
+  static constexpr const char* kSecret = "made_up<4711>&";
+
+  Result result() const {
+    Result one = {.scenario = {}, .outcome = {}, .judgement = {}};
+    one.scenario.name = one.scenario.file = "it";
+    one.outcome.versions = {committed(1, kSecond)};
+    one.command = std::string("run --password ") + kSecret;
+    measure::Programs& programs = one.outcome.programs.emplace();
+    switch (GetParam()) {
+      case Level::failure:
+        one.judgement.expectations = {{"crashes == 0", 1, {}, verdict::Verdict::fail, text_}};
+        break;
+      case Level::inconclusive:
+        one.judgement.reasons = {text_};
+        break;
+      case Level::warning:
+        programs.findings = {{.text = text_, .flaw = {"slow", ""}, .log = {text_}}};
+        break;
+      case Level::not_checked:
+        programs.bounds["the time"] = text_;
+    }
+    return one;
+  }
+
+  Tried search() const {
+    using Of = record::Item::Of;
+    record::Record record;
+    record.parts[1].is_finished = true;
+    record::Test& test =
+        record.tests["calm"] = {.end = record::Test::End::passed, .facts = {.runs = 1, .passed = 1}};
+    if (GetParam() == Level::inconclusive) {
+      test = {record::Test::End::undecided, text_};
+    } else if (GetParam() == Level::not_checked) {
+      record.wanted[{Of::feature, "it"}] = {text_, "a key"};
+    } else {
+      const record::Item bug = {GetParam() == Level::failure ? Of::failure : Of::warning, "odd"};
+      test.facts.bugs[bug].text = text_;
+      record.examples[bug] = {.signature = "odd", .text = text_, .story = {text_}, .log = {text_}};
+    }
+    return {record::summarize(record), record};
+  }
+
+  template <typename Subject>
+  static void expect_in_all(std::vector<FormatOf<Subject>> table, const Subject& subject,
+                            const Conclusion& conclusion) {
+    EXPECT_THAT(conclusion.notes, ::testing::Contains(::testing::Field(&Note::level, GetParam())));
+    if constexpr (requires { test_suites(subject); }) table.push_back(kAnnotations<Subject>);
+    if constexpr (requires { to_text(subject, WriteContext()); })
+      table.push_back({"terminal", "", Reader::people, to_text});
+    for (const FormatOf<Subject>& format : table) {
+      const std::string text = write_masked(format, subject, {conclusion}, {kSecret, "root"});
+      EXPECT_THAT(text, ::testing::AllOf(Not(HasSubstr("4711")), Not(HasSubstr(":***")))) << format.name;
+      if (format.reader == Reader::programs) continue;
+      EXPECT_THAT(text, HasSubstr("planted")) << format.name;
+    }
+  }
+
+  std::string text_ = std::string("planted ") + kSecret;
+};
+
+TEST_P(PlantedNote, OfARun) {
+  const Results results = {{result()}};
+  std::vector<Format> table = formats();
+  table.push_back({"index", "", Reader::people, [](const Results& all, const WriteContext& context) {
+                     return index_page(all, {}, context);
+                   }});
+  expect_in_all(table, results, conclude(results));
+  EXPECT_THAT(to_text(result(), {}), HasSubstr("planted"));
+}
+
+TEST_P(PlantedNote, OfACheck) {
+  Check check = {.result = result(), .against = "baseline.json", .reasons = result().judgement.reasons};
+  if (GetParam() == Level::failure) {
+    check.result.judgement = {};
+    check.changes = {
+        {.subject = "planted", .of = verdict::Change::Of::signature, .now = 1, .worse = true, .seeds = {1}}};
+  }
+  expect_in_all(check_formats(), Checks{{check}}, conclude(Checks{{check}}));
+}
+
+TEST_P(PlantedNote, OfAComparison) {
+  Comparison comparison = {{{.settings = {{"gossip.fanout", "2"}}, .result = result()}}};
+  for (const bool has_gate : {false, true}) {
+    comparison.has_gate = has_gate;
+    EXPECT_EQ(conclude(comparison).verdict.has_value(), has_gate);
+    expect_in_all(comparison_formats(), comparison, conclude(comparison));
+  }
+}
+
+TEST_P(PlantedNote, OfALimit) {
+  Limit limit = {};
+  limit.rows = {{.value = "1", .notes = notes_of(result())}};
+  expect_in_all(limit_formats(), limit, conclude(limit));
+}
+
+TEST_P(PlantedNote, OfASearch) {
+  const Tried tried = search();
+  expect_in_all(search_formats(), tried, conclude(tried.summary));
+  EXPECT_THAT(text_of_lines(tried.summary.lines, {}) + summary_of(tried.summary, {}), HasSubstr("planted"));
+}
+
+INSTANTIATE_TEST_SUITE_P(Each, PlantedNote,
+                         ::testing::Values(Note::Level::failure, Note::Level::inconclusive,
+                                           Note::Level::warning, Note::Level::not_checked));
+
+TEST(MergedNotes, NameTheirRows_AndTheWorstComesFirst) {
+  const Note common = {Note::Level::warning, "slow"};
+  const Notes notes = merge_notes({{"a", {common}},
+                                   {"b", {common, {.text = "1 crash", .topic = "crashes"}}},
+                                   {"c", {common, {.text = "2 crashes", .topic = "crashes"}}}});
+  ASSERT_EQ(notes.size(), 2U);
+  EXPECT_EQ(notes[0].sentence(), "b: 1 crash. Likewise: c");
+  EXPECT_EQ(notes[1].sentence(), "slow");
+}
+
+TEST(TableOfAComparison, CountsPerRun_AndMarkdownHasTheColumnsOfTheTerminal) {
+  Row row = {.settings = {{"nodes.values.mode", "resend=6000,fanout=3,suspicion=20000,probes=4"}},
+             .result = lossy()};
+  row.result.outcome.runs = 2;
+  row.result.outcome.programs.emplace().figures = {{{"false_deaths", {1, 3, 3, 3}}},
+                                                   {{"false_deaths", {1, 4, 4, 4}}}};
+  const Comparison comparison = {{row}};
+  for (const std::string& text : {on_terminal(comparison, {.width = 40}), as_markdown(comparison)})
+    EXPECT_THAT(text, ::testing::AllOf(HasSubstr(row.settings[0].value), HasSubstr(" 3.5"),
+                                       Not(HasSubstr("msgs/version"))));
+  EXPECT_THAT(as_markdown(comparison, {.has_details = true}), HasSubstr("msgs/version"));
+}
+
+}  // namespace
+}  // namespace hearsay::report
