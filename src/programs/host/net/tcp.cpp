@@ -148,6 +148,8 @@ void Tcp::receive_reset(const Packet& packet) {
 void Tcp::receive_acknowledgement(const Packet& packet, Tick now) {
   window_end_ = std::max(window_end_, packet.acknowledged + packet.window);
   std::uint64_t arrived = 0;  // the last transmission that is known to have arrived
+  if (!in_flight_.empty() && in_flight_.front().end() <= packet.acknowledged)
+    grown_buffer_ = std::clamp(3 * bytes_in_flight_, grown_buffer_, kBuffer);
   while (!in_flight_.empty() && in_flight_.front().end() <= packet.acknowledged) {
     const Segment& segment = in_flight_.front();
     if (!segment.is_selected && (!segment.is_resent || round_trip_ < 0)) measure(now - segment.sent);

@@ -3,6 +3,7 @@
 // One end of a TCP connection, as a state machine without I/O. It has Linux's timers, selective
 // acknowledgements and Reno's congestion window. It acknowledges each packet at once, and has no Nagle delay.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -19,7 +20,8 @@ namespace hearsay::host::net {
 
 class Tcp {
  public:
-  static constexpr std::size_t kBuffer = std::size_t{1} << 20;  ///< bytes, in each direction
+  static constexpr std::size_t kBuffer = std::size_t{1}
+                                         << 20;  ///< The receive buffer, and the largest send buffer.
 
   /// The sequence numbers of two connections must differ by at least this.
   static constexpr std::uint64_t kApart = std::uint64_t{1} << 40;
@@ -29,7 +31,8 @@ class Tcp {
     Duration idle = 2 * kHour;  ///< before the first probe
     Duration interval = 75 * kSecond;
     int probes = 9;
-    Duration user_timeout = 0;  ///< TCP_USER_TIMEOUT; 0: none
+    Duration user_timeout = 0;    ///< TCP_USER_TIMEOUT; 0: none
+    std::size_t send_buffer = 0;  ///< SO_SNDBUF; 0: it grows with the bytes in flight
   };
 
   /// `blank` has the addresses of all packets that it sends. A packet carries at most `segment` bytes.
@@ -53,7 +56,8 @@ class Tcp {
 
   /// Takes at most `room` bytes, and returns how many.
   std::size_t write(std::string_view bytes, Tick now);
-  std::size_t room() const { return kBuffer - unacknowledged(); }
+  std::size_t room() const { return send_buffer() - std::min(send_buffer(), unacknowledged()); }
+  std::size_t send_buffer() const { return options_.send_buffer > 0 ? options_.send_buffer : grown_buffer_; }
   std::size_t unacknowledged() const { return unsent_.size() - unsent_from_ + bytes_in_flight_; }
 
   std::string_view unread() const { return std::string_view(unread_).substr(unread_from_); }
@@ -142,6 +146,8 @@ class Tcp {
   std::size_t unsent_from_ = 0;
   std::deque<Segment> in_flight_;
   std::size_t bytes_in_flight_ = 0;
+  std::size_t grown_buffer_ =
+      std::min(32 * segment_, kBuffer);  // Linux starts with about 45 KiB on Ethernet.
   std::uint64_t transmissions_ = 0;
   bool is_finished_ = false;
   bool has_sent_fin_ = false;

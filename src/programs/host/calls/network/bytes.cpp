@@ -232,10 +232,13 @@ Answer on_sendfile(Call& call, File& file) {
 }
 
 /// We cannot fill the pipes of a process. Programs fall back on read and write after EINVAL, since Linux
-/// gives that for some files, too.
+/// gives that for some files, too. Go does so only for its first call, which may read from a Unix socket.
 Answer on_splice(Call& call) {
-  const bool has_socket = virtual_socket(call, call.integer(0)) || virtual_socket(call, call.integer(2));
-  return has_socket ? Answer::give(-EINVAL) : Answer::go_on();
+  const auto is_socket = [&](int descriptor) {
+    const std::shared_ptr<File> file = call.process.files.known(descriptor);
+    return file && (file->socket || file->kind == File::Kind::socket);
+  };
+  return is_socket(call.integer(0)) || is_socket(call.integer(2)) ? Answer::give(-EINVAL) : Answer::go_on();
 }
 
 }  // namespace

@@ -77,7 +77,10 @@ net::Socket::Options effects_of(const net::Stack& stack, const File& file) {
                   .idle = seconds(TCP_KEEPIDLE, usual.idle),
                   .interval = seconds(TCP_KEEPINTVL, usual.interval),
                   .probes = option_of(file, {SOL_TCP, TCP_KEEPCNT}, usual.probes),
-                  .user_timeout = option_of<int>(file, {SOL_TCP, TCP_USER_TIMEOUT}) * kMillisecond},
+                  .user_timeout = option_of<int>(file, {SOL_TCP, TCP_USER_TIMEOUT}) * kMillisecond,
+                  .send_buffer = file.options.contains({SOL_SOCKET, SO_SNDBUF})
+                                     ? static_cast<std::size_t>(buffer_of(file, SO_SNDBUF))
+                                     : 0},
           .may_broadcast = is_set(SOL_SOCKET, SO_BROADCAST),
           .loops_multicast = option_of<char>(file, {SOL_IP, IP_MULTICAST_LOOP}, 1) != 0,
           .multicasts_on_loopback = interface == 0 ? std::nullopt : std::optional(interface == kLoopback),
