@@ -40,7 +40,7 @@ void check_protocol(const Refusals& refuse) {
   if (target == Target::datagrams || fault.protocol == "udp")
     refuse.key("opened_by", "is only for TCP: UDP has no connections");
   if (fault.protocol.empty()) return;
-  if (target == Target::datagrams && fault.protocol != "udp")
+  if (target == Target::datagrams && fault.protocol != "udp" && fault.spares_a_protocol())
     refuse.key("protocol", fmt::format("must be \"udp\": TCP would hide {} from the program", fault.kind));
   if (target == Target::connections && fault.protocol == "udp")
     refuse.key("protocol", "must be \"tcp\" or \"http\": UDP has no connections to cut");
@@ -65,16 +65,17 @@ void check_one_process(const Refusals& refuse) {
 }  // namespace
 
 Aim::Aim(const scenario::Fault& rule)
-    : is_narrow_(!rule.protocol.empty() || rule.port != 0 || aims_at_opener(rule)), port_(rule.port) {
+    : is_narrow_(rule.spares_a_protocol() || rule.port != 0 || aims_at_opener(rule)), port_(rule.port) {
   const Target target = kind_of(rule).target;
-  const bool any = rule.protocol.empty();
-  const bool tcp = rule.protocol == "tcp";
-  const bool http = any || rule.protocol == "http";
+  const bool any = !rule.spares_a_protocol();
+  const bool tcp = rule.protocol == "tcp" || rule.protocol == "ip";
+  const bool http = rule.protocol.empty() || rule.protocol == "http";
   if (drops_responses(rule)) {
     requests_ = true;
     return;
   }
   datagrams_ = (any || rule.protocol == "udp") && target != Target::connections;
+  fragments_ = datagrams_ && !rule.limit && (target == Target::losses || rule.effect == Effect::separates);
   if (target == Target::datagrams) return;
   packets_ = any || tcp;
   http_packets_ = tcp || (http && target == Target::packets);
@@ -86,6 +87,7 @@ bool Aim::takes(const Batch& batch) const {
   const Traffic& traffic = batch.traffic();
   if (port_ != 0 && traffic.from_port != port_ && traffic.to_port != port_) return false;
   if (traffic.unit == Traffic::Unit::datagram) return datagrams_;
+  if (traffic.unit == Traffic::Unit::fragment) return fragments_;
   if (traffic.unit == Traffic::Unit::request) return requests_;
   if (needs_bytes_ && batch.bytes() == 0) return false;
   return traffic.unit == Traffic::Unit::packet ? packets_ : http_packets_;
@@ -106,7 +108,8 @@ void check_aims(const scenario::Scenario& scenario, std::vector<Problem>& proble
     }
     if (!server) {
       for (const std::string_view key : {"protocol", "port"})
-        refuse.key(key, "needs servers: [nodes] with a \"port\"");
+        if (key == "port" || fault.spares_a_protocol())
+          refuse.key(key, "needs servers: [nodes] with a \"port\"");
       continue;
     }
     check_protocol(refuse);

@@ -18,14 +18,18 @@ class Aim {
   /// For batches of servers, and of a model if the aim is narrow. Its initiator counts as a client on TCP.
   bool takes(const Batch& batch) const;
 
-  /// Whether the rule has `protocol`, `port` or `opened_by`.
+  /// Whether `protocol`, `port` or `opened_by` spare some traffic.
   bool is_narrow() const { return is_narrow_; }
 
   /// Whether it takes HTTP requests as a whole, and so spares the packets of their connections.
   bool takes_requests() const { return requests_; }
 
+  /// Whether it decides on each fragment of a datagram. A fault with a limit counts whole datagrams.
+  bool takes_fragments() const { return fragments_; }
+
  private:
   bool datagrams_ = false;
+  bool fragments_ = false;
   bool packets_ = false;
   bool http_packets_ = false;
   bool requests_ = false;

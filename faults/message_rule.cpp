@@ -45,7 +45,7 @@ std::uint64_t MessageRule::judge(Batch& batch, std::uint64_t opening, Effects& e
 
 /// A batch of servers has one message. If a request was hit and goes on, its response was dropped.
 void MessageRule::count_units(const Batch& batch, std::uint64_t hits) {
-  if (batch.traffic().unit == Traffic::Unit::datagram)
+  if (batch.traffic().unit == Traffic::Unit::datagram || batch.traffic().unit == Traffic::Unit::fragment)
     units_.datagrams += hits;
   else if (batch.traffic().unit != Traffic::Unit::request)
     units_.packets += hits;

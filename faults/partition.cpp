@@ -46,9 +46,9 @@ bool is_unreachable(const scenario::Fault& rule) { return rule.has("how") && rul
 
 std::vector<scenario::Misfit> check_partition(const scenario::Fault& rule) {
   if (!is_unreachable(rule) || !Aim(rule).is_narrow()) return {};
-  return {{rule.port != 0          ? "port"
-           : rule.protocol.empty() ? "opened_by"
-                                   : "protocol",
+  return {{rule.port != 0              ? "port"
+           : !rule.spares_a_protocol() ? "opened_by"
+                                       : "protocol",
            "cannot be combined with how = \"unreachable\": without a route, all sends fail",
            "how = \"silent\""}};
 }

@@ -122,10 +122,12 @@ std::string Wording::in(std::string text) {
   });
   fill("signal", [this] { return has_programs_ ? " with SIGKILL" : ""; });
   fill("dropped", [this] {
-    return says("what", "response") ? "responses to the messages"
-           : says("what", "both")   ? "messages (and of their responses)"
-                                    : "messages";
+    return says("what", "response")                  ? "responses to the messages"
+           : says("what", "both")                    ? "messages (and of their responses)"
+           : rule_.protocol == "ip" && has_programs_ ? "packets"
+                                                     : "messages";
   });
+  if (rule_.protocol == "ip") told_.emplace("protocol");
   for (const Parameter& parameter : kind_.known.declaration.parameters)
     fill(parameter.name, [&] { return take(parameter.name); });
   const std::string repeats =

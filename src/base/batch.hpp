@@ -32,6 +32,7 @@ struct Traffic {
     packet,       ///< of TCP, unless its connection speaks HTTP/1
     http_packet,  ///< of a connection that speaks HTTP/1
     request,      ///< a whole request of HTTP/1; its packets are judged, too
+    fragment,     ///< one IP packet of a large datagram
   };
 
   Unit unit = Unit::message;

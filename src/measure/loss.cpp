@@ -21,6 +21,8 @@ Losses losses_of(const Outcome& outcome, bool of_servers) {
   for (const Evidence& fault : outcome.faults) requests.dropped += fault.units.requests;
   all.dropped -= requests.dropped;
   if (all.sent) *all.sent -= requests.dropped;
+  all.dropped += sum_of(kLostFragments).value_or(0);
+  if (all.sent) *all.sent += sum_of(kFragments).value_or(0);
   Losses losses = {{LossUnit::packets, all}};
   if (requests.sent.value_or(requests.dropped) > 0) losses[LossUnit::requests] = requests;
   return losses;

@@ -16,6 +16,11 @@ namespace hearsay::measure {
 inline constexpr std::string_view kExposedMessages = "exposed_messages";
 inline constexpr std::string_view kExposedRequests = "exposed_requests";
 
+/// The ledger counts a datagram once. These tallies count its further fragments, and those of them that were
+/// lost.
+inline constexpr std::string_view kFragments = "fragments";
+inline constexpr std::string_view kLostFragments = "lost_fragments";
+
 enum class LossUnit : std::uint8_t { messages, packets, requests };
 
 struct Loss {

@@ -14,6 +14,7 @@
 #include "engine/network.hpp"
 #include "faults/node_control.hpp"
 #include "measure/ledger.hpp"
+#include "measure/loss.hpp"
 #include "programs/cluster.hpp"
 #include "programs/event_log.hpp"
 #include "programs/history/history.hpp"
@@ -82,6 +83,9 @@ class Transport : public history::Observer {
   /// The number of packets since time 0 that no fault could drop, because faults drop whole HTTP requests in
   /// their place.
   virtual std::uint64_t spared_packets() const { return 0; }
+
+  /// The fragments that faults have seen, without one for each datagram.
+  virtual measure::Loss fragments() const { return {}; }
 
   /// Who floods whom, if more is on its way than any machine could carry for long.
   virtual std::optional<measure::Finding> flood() const = 0;

@@ -193,6 +193,11 @@ void World::count_exposed_traffic() {
                                      before->messages));
   found_.measure(measure::kExposedRequests)
       .add(static_cast<std::int64_t>(transport_->requests() - before->requests));
+  const measure::Loss fragments = transport_->fragments();
+  found_.measure(measure::kFragments)
+      .add(static_cast<std::int64_t>(fragments.sent.value() - before->fragments.sent.value()));
+  found_.measure(measure::kLostFragments)
+      .add(static_cast<std::int64_t>(fragments.dropped - before->fragments.dropped));
 }
 
 void World::heal() {
@@ -243,7 +248,8 @@ void World::give_up_round() {
 }
 
 Duration World::begin_round() {
-  sent_before_round_ = {ledger_.messages().sent - transport_->spared_packets(), transport_->requests()};
+  sent_before_round_ = {ledger_.messages().sent - transport_->spared_packets(), transport_->requests(),
+                        transport_->fragments()};
   const Duration pause = now() - round_ended_;
   for (scenario::Fault& fault : ahead_) fault.window.at += pause;
   deadline_ += pause;

@@ -177,6 +177,7 @@ class World final : private Cluster::Listener, private history::Observer {
   struct Sent {
     std::uint64_t messages;
     std::uint64_t requests;
+    measure::Loss fragments;
   };
   std::optional<Sent> sent_before_round_ = Sent{0, 0};  // It is empty during a recovery period.
   Tick deadline_ = scenario::last_deadline(scenario_);

@@ -267,6 +267,11 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
     std::ranges::move(verdict::no_longer_judged(before, now), std::back_inserter(check.changes));
   if (std::ranges::any_of(check.changes, &verdict::Change::worse)) {
     check.verdict = Verdict::fail;
+    if (work.scenario.programs.server && work.before->program != terms.program)
+      check.told.emplace_back(
+          "the upgrade of Hearsay may be the cause, since a release may correct the network of servers. To "
+          "find out, check the code from before the change; if that fails too, renew the baseline with "
+          "--update");
     return check;
   }
   doubt_what_no_longer_holds(work, verdict::least_runs(error), check);

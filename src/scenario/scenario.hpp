@@ -172,7 +172,7 @@ struct Fault : Parameters {
   std::optional<Spread> spread = {};  ///< with this, `window` is the one that `set_seed` drew
 
   // Only for servers.
-  std::string protocol = {};  ///< "udp", "tcp" or "http"; empty: all that the fault can hit
+  std::string protocol = {};  ///< "udp", "tcp", "ip" or "http"; empty: all that the fault can hit
   std::uint16_t port = 0;     ///< at either end; 0: any
   Selector opened_by = {};    ///< unless this is all nodes, it hits only connections of TCP that these opened
   std::string role = {};      ///< of its action: it hits only nodes that have this role
@@ -188,6 +188,8 @@ struct Fault : Parameters {
   bool is_optional = false;  ///< it may hit nothing
 
   bool ramps(std::string_view parameter) const { return ramp && ramp->parameter == parameter; }
+
+  bool spares_a_protocol() const { return !protocol.empty() && protocol != "ip"; }
 
   /// Whether the ledger may count messages as dropped by it.
   bool may_drop() const {

@@ -67,8 +67,8 @@ class Bystanders final : public Check {
 bool has_only_partitions(const scenario::Scenario& scenario) {
   return scenario::has_members(scenario) && !scenario::has_partial_views(scenario) &&
          !scenario.faults.empty() && std::ranges::all_of(scenario.faults, [](const scenario::Fault& fault) {
-           return fault.effect == scenario::Effect::separates && fault.protocol.empty() && fault.port == 0 &&
-                  fault.opened_by.kind == scenario::Selector::Kind::all;
+           return fault.effect == scenario::Effect::separates && !fault.spares_a_protocol() &&
+                  fault.port == 0 && fault.opened_by.kind == scenario::Selector::Kind::all;
          });
 }
 

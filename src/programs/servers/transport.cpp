@@ -84,6 +84,7 @@ class Packets final : public Transport {
 
   std::uint64_t requests() const override { return wires_.requests(); }
   std::uint64_t spared_packets() const override { return wires_.spared_packets(); }
+  measure::Loss fragments() const override { return wires_.fragments(); }
 
   std::optional<measure::Finding> flood() const override {
     constexpr std::uint64_t kMostMebibytes = 512;

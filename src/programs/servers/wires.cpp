@@ -11,7 +11,7 @@
 namespace hearsay::programs {
 namespace {
 
-constexpr std::size_t kSeriesOfLink = 4;
+constexpr std::size_t kSeriesOfLink = 5;
 
 Streams::Options stream_options(const scenario::Scenario& scenario, bool keeps_bodies) {
   const scenario::Server& server = *scenario.programs.server;
@@ -134,10 +134,14 @@ void Wires::send(Packet packet, Tick now) {
     traffic.unit = reading.is_http ? Traffic::Unit::http_packet : Traffic::Unit::packet;
   }
   if (!is_judged) return send_unjudged(std::move(packet), link, now, connection);
+  const Fate lost_by = traffic.unit == Traffic::Unit::datagram
+                           ? judge_fragments(packet.bytes.size(), traffic, link, now)
+                           : kGoesOn;
 
   const Content what = carried_.keep({std::move(packet), link});
   address(what, link, traffic.unit == Traffic::Unit::datagram ? Series::datagrams : Series::packets, now);
   batch_.carry(traffic);
+  batch_.fate()[0] = lost_by;
   batch_.weigh(carried_[what].packet.bytes.size());
   const auto sent = [&](const Batch& batch) {
     note_sent(batch, connection);
@@ -163,6 +167,31 @@ void Wires::address(Content what, const Link& link, Series series, Tick now) {
   batch_.start(what, 0, round, 1, link.from, 0, std::max<Tick>(now - began_, 0));
   batch_.follow(static_cast<std::uint32_t>(hash_of(link.to, number).low) | 1);
   batch_.to()[0] = link.to;
+}
+
+/// Linux splits a large datagram, and loses it with any fragment. Returns the fault that has dropped one.
+/// If all but one have passed, the datagram itself stands for that last fragment.
+Fate Wires::judge_fragments(std::size_t bytes, Traffic traffic, const Link& link, Tick now) {
+  constexpr std::size_t kHeaderOfUdp = 8;
+  constexpr std::size_t kPayloadOfIp = 1'480;
+  const std::size_t further = (bytes + kHeaderOfUdp - 1) / kPayloadOfIp;
+  const auto is_random_loss = [](const scenario::Fault& each) {
+    return each.effect == scenario::Effect::drops && faults::Aim(each).takes_fragments();
+  };
+  if (further == 0 || std::ranges::none_of(scenario_.faults, is_random_loss)) return kGoesOn;
+  traffic.unit = Traffic::Unit::fragment;
+  Fate lost_by = kGoesOn;
+  for (std::size_t i = 0; i < further + (lost_by == kGoesOn ? 0 : 1); ++i) {
+    address(0, link, Series::fragments, now);
+    batch_.carry(traffic);
+    network_.faults().judge(batch_);
+    if (const Fate fate = batch_.fate()[0]; lost_by == kGoesOn)
+      lost_by = fate;
+    else if (fate != kGoesOn)
+      ++fragments_.dropped;
+  }
+  fragments_.sent = fragments_.sent.value() + further;
+  return lost_by;
 }
 
 /// A request that goes on is not counted, since its packets are.

@@ -22,6 +22,7 @@
 #include "engine/network.hpp"
 #include "faults/node_control.hpp"
 #include "measure/ledger.hpp"
+#include "measure/loss.hpp"
 #include "programs/event_log.hpp"
 #include "programs/host/net/stack.hpp"
 #include "programs/servers/packet_journal.hpp"
@@ -95,6 +96,8 @@ class Wires {
   /// See Transport.
   std::uint64_t spared_packets() const;
 
+  const measure::Loss& fragments() const { return fragments_; }
+
  private:
   using Packet = host::net::Packet;
   using Way = std::pair<host::net::Address, host::net::Address>;  // from, to
@@ -117,12 +120,13 @@ class Wires {
   };
 
   /// Each has its own numbers on a link, so that the draws of one do not depend on the others.
-  enum class Series : std::uint8_t { unjudged, datagrams, packets, requests };
+  enum class Series : std::uint8_t { unjudged, datagrams, packets, requests, fragments };
 
   std::optional<Link> link_of(const Packet& packet) const;
   void send(Packet packet, Tick now);
   Streams::Verdict judge_request(const Packet& packet, const Link& link, Tick now);
   void address(Content what, const Link& link, Series series, Tick now);
+  Fate judge_fragments(std::size_t bytes, Traffic traffic, const Link& link, Tick now);
   void send_unjudged(Packet packet, const Link& link, Tick now, const measure::Connection& connection = {});
   void cut(const Packet& packet, const Link& link, Tick now);
   void note_sent(const Batch& batch, const measure::Connection& connection = {});
@@ -156,6 +160,7 @@ class Wires {
   std::uint64_t bytes_under_way_ = 0;
   std::uint64_t requests_ = 0;
   std::uint64_t http_packets_ = 0;
+  measure::Loss fragments_;
   Batch batch_;
   Digest digest_;
 };

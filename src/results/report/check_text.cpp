@@ -144,6 +144,9 @@ std::vector<std::string> remarks_on_table(const Check& check, const TextStyle& s
   std::vector<std::string> all;
   all.reserve(check.told.size());
   for (const std::string& line : check.told) all.push_back(printable(line));
+  for (const measure::Evidence& fault : check.result.outcome.faults)
+    if (const std::string note = note_on_requests(fault, check.result.scenario); !note.empty())
+      all.push_back(printable(note));
   const measure::Summary summary = measure::summarize(check.result.outcome);
   if (summary.never_entered > 0)
     all.push_back(fmt::format("{} of {} versions reached no node", summary.never_entered, summary.published));

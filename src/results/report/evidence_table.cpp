@@ -13,6 +13,7 @@
 #include "base/units.hpp"
 #include "faults/wording.hpp"
 #include "results/report/figures.hpp"
+#include "results/report/loss_words.hpp"
 #include "results/report/masking.hpp"
 #include "results/report/result_tables.hpp"
 #include "scenario/secrets.hpp"
@@ -131,6 +132,11 @@ Table faults_with_hits(const Result& result) {
     const std::string description = printable(description_of(fault, result));
     table.add({printable(fault.name), description.empty() ? fault.kind : description});
     table.add({"", hits_in_words(fault, result.outcome.runs) + early_end(fault, result)});
+    if (fault.units.datagrams > 0 && fault.chance && result.outcome.programs &&
+        result.outcome.programs->tally_of(measure::kFragments).value_or(measure::Tally()).sum > 0)
+      table.add({"", "Each fragment of a large datagram counts, and the datagram is lost with any of them."});
+    if (const std::string note = note_on_requests(fault, result.scenario); !note.empty())
+      table.add({"", printable(note)});
   }
   return table;
 }

@@ -8,6 +8,8 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "faults/aim.hpp"
+#include "faults/kinds.hpp"
 #include "faults/wording.hpp"
 #include "results/report/markdown.hpp"
 
@@ -17,6 +19,19 @@ namespace {
 using scenario::Fault;
 
 std::string key_of_probability(const Fault& fault) { return fmt::format("fault.{}.probability", fault.name); }
+
+constexpr const char* kNoLossyNetwork =
+    "drops whole HTTP requests, which TCP does not retransmit. That is not a lossy network.";
+constexpr const char* kAdviceOfPackets = "To drop packets instead, add:";
+
+std::string option_for_packets(const Fault& fault) {
+  return "--set " + shell_word(fmt::format("fault.{}.protocol=ip", fault.name));
+}
+
+bool loses_requests(const Fault& fault) {
+  return faults::kind_of(fault).target == faults::Target::losses && faults::Aim(fault).takes_requests() &&
+         !(fault.has("what") && fault.is("what", "response"));
+}
 
 bool is_turned_off(const Fault& fault) {
   return fault.has("probability") && fault.get<double>("probability") == 0;
@@ -84,13 +99,9 @@ void add_dropping_faults(const scenario::Scenario& scenario, const std::string& 
           legend.notes,
           fmt::format("The fault {} drops responses. They do not count as loss, since their messages arrive.",
                       quote(fault.name)));
-    if (drops_requests && fault.drops_uniformly() && !fault.is("what", "response") &&
-        fault.protocol != "tcp" && fault.protocol != "udp") {
-      add_once(legend.notes,
-               fmt::format("The fault {} drops whole HTTP requests, which TCP does not retransmit.",
-                           quote(fault.name)));
-      add_once(legend.advice, {"To drop only TCP packets instead, add:",
-                               "--set " + shell_word(fmt::format("fault.{}.protocol=tcp", fault.name))});
+    if (drops_requests && loses_requests(fault)) {
+      add_once(legend.notes, fmt::format("The fault {} {}", quote(fault.name), kNoLossyNetwork));
+      if (!drops_responses) add_once(legend.advice, {kAdviceOfPackets, option_for_packets(fault)});
     }
     const auto is_own = [&](const std::string& key) { return key.starts_with("fault." + fault.name + '.'); };
     if (std::ranges::any_of(keys, is_own)) continue;
@@ -133,6 +144,15 @@ std::string loss_in_words(const measure::Losses& losses, const std::vector<LossN
 
 std::vector<std::string> dropping_faults(const Result& result) {
   return loss_legend({&result.scenario}, {}, {}).other_faults;
+}
+
+std::string note_on_requests(const measure::Evidence& fault, const scenario::Scenario& scenario) {
+  const auto rule = std::ranges::find(scenario.faults, fault.name, &Fault::name);
+  if (fault.units.requests == 0 || rule == scenario.faults.end() || !rule->protocol.empty() ||
+      !loses_requests(*rule) || (rule->has("what") && rule->is("what", "both")))
+    return "";
+  return fmt::format("The fault {} {} {} {}", quote(fault.name), kNoLossyNetwork, kAdviceOfPackets,
+                     option_for_packets(*rule));
 }
 
 bool is_loss_key(const std::string& key, const scenario::Scenario& scenario) {

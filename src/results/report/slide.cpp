@@ -102,7 +102,10 @@ std::string footnote_of(const LossLegend& loss, const std::vector<measure::Losse
   for (const LossName& unit : loss.units)
     if (std::ranges::any_of(rows, [&](const auto& row) { return loss_rate(row, unit).has_value(); }))
       text += fmt::format("Faults dropped {} of the {}. ", loss_range(rows, unit), unit.plural);
-  return text + fmt::format("{}", fmt::join(loss.notes, " "));
+  text += fmt::format("{}", fmt::join(loss.notes, " "));
+  if (std::ranges::count(loss.units, measure::LossUnit::requests, &LossName::unit) > 0)
+    text += " To drop packets instead, give the fault protocol = \"ip\".";
+  return text;
 }
 
 /// "93% of versions reach all nodes at a loss of 0%; 42% do at 60%": the rates at both ends of the first

@@ -22,7 +22,7 @@ constexpr std::uint64_t kMostCheckedSize = 400;
 double worst_loss(const scenario::Scenario& scenario, std::string_view protocol) {
   double arrives = 1;
   for (const scenario::Fault& fault : scenario.faults) {
-    if (!fault.drops_uniformly() || (!fault.protocol.empty() && fault.protocol != protocol)) continue;
+    if (!fault.drops_uniformly() || (fault.spares_a_protocol() && fault.protocol != protocol)) continue;
     arrives *=
         1 - (fault.ramp ? std::max(fault.ramp->from, fault.ramp->to) : fault.get<double>("probability"));
   }

@@ -31,8 +31,9 @@ struct FaultKeys : KeysOfTable {
   TypedKey<Selector> to = add("to", selector_in<Selects::receivers>,
                               {"a fault on messages hits only those to these receivers", "*"});
   TypedKey<std::string> protocol =
-      add("protocol", choice({"udp", "tcp", "http"}),
-          {"for servers and memberlist: a fault on messages hits only datagrams, TCP packets, or HTTP/1",
+      add("protocol", choice({"udp", "tcp", "ip", "http"}),
+          {"for servers and memberlist: a fault on messages hits only datagrams, TCP packets, or HTTP/1. "
+           "With ip, it hits all packets and no whole HTTP requests, as a real network does",
            "all that it can hit"});
   TypedKey<std::int64_t> port =
       add("port", whole_number(1, kHighestPort, 7946),
