@@ -80,6 +80,7 @@ class Churn final : public NodeFault {
       const std::optional<NodeId> node = choose(control);
       if (!node) continue;
       control.kill(*node, wipe_);
+      note_victim(*node);
       restarts_.add(now + restart_after_.of(departures_.words(1)[0], now), *node, control);
       limit_.count();
       ++left;

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "base/batch.hpp"
@@ -112,6 +113,15 @@ class NodeFault {
 
   /// Whether the fault makes the versions of a run depend on each other. Its choice of nodes does not count.
   virtual bool shared() const { return false; }
+
+  /// Returns the nodes that it has hit since the last call.
+  std::vector<NodeId> take_victims() { return std::exchange(victims_, {}); }
+
+ protected:
+  void note_victim(NodeId node) { victims_.push_back(node); }
+
+ private:
+  std::vector<NodeId> victims_;
 };
 
 /// The greatest value of a random duration.

@@ -23,7 +23,7 @@ std::pair<const Kind*, const Drawing*> drawing_named(std::string_view name);
 /// Returns the nodes on both sides of each pair of a partition, in the first opening of its window. Empty for
 /// other kinds of faults.
 std::vector<std::array<std::vector<NodeId>, 2>> sides_of(const scenario::Fault& rule, std::uint64_t seed,
-                                                         NodeId nodes);
+                                                         NodeId nodes, std::uint64_t opening = 0);
 
 /// Returns the problems of a scenario's faults that the scenario reader does not check, such as the sum of
 /// their delays.

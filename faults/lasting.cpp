@@ -27,6 +27,7 @@ std::uint64_t Lasting::act(Tick now, NodeControl& control) {
     if (limit_.spent()) break;
     limit_.count();
     affected_.push_back(node);
+    if (control.is_up(node)) note_victim(node);
     acted_ += control.is_up(node);
     begin(node, control);
   }

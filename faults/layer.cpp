@@ -297,6 +297,7 @@ void Layer::act(Tick now, NodeControl& control, bool unsettled) {
       evidence.eligible += acted;
       (unsettled ? evidence.hit : rule.uncounted) += acted;
       evidence.add_time(now);
+      evidence.add_victims(rule.fault->take_victims());
     }
     look(now, control);
   }

@@ -22,12 +22,20 @@ class Momentary : public NodeFault {
 
   std::uint64_t act(Tick now, NodeControl& control) final {
     std::uint64_t hits = 0;
-    for (; next_opening() <= now; ++opening_)
-      for (const NodeId node : nodes_.nodes(opening_))
-        if (!limit_.spent() && hit(node, now, control)) {
-          limit_.count();
-          ++hits;
-        }
+    const auto try_node = [&](NodeId node) {
+      if (limit_.spent() || !hit(node, now, control)) return;
+      limit_.count();
+      note_victim(node);
+      ++hits;
+    };
+    for (; next_opening() <= now; ++opening_) {
+      const std::vector<NodeId> chosen = nodes_.nodes(opening_);
+      const std::uint64_t wanted = hits + chosen.size();
+      for (const NodeId node : chosen) try_node(node);
+      if (hits == wanted || limit_.spent() || !takes_substitutes()) continue;
+      for (const NodeId node : nodes_.substitutes(opening_))
+        if (hits < wanted) try_node(node);
+    }
     return hits;
   }
 
@@ -38,6 +46,9 @@ class Momentary : public NodeFault {
  private:
   /// Returns false if it did nothing.
   virtual bool hit(NodeId node, Tick now, NodeControl& control) = 0;
+
+  /// Whether a random node that it cannot hit is drawn again.
+  virtual bool takes_substitutes() const { return false; }
 
   Window window_;
   Selection nodes_;

@@ -38,6 +38,7 @@ std::vector<Pair> pairs_of(const Context& context) {
     const std::size_t number = pairs.size();
     pairs.push_back({Selection(sides.a, context, fmt::format("a{}", number)),
                      Selection(sides.b, context, fmt::format("b{}", number))});
+    if (sides.b.drawn_anew()) pairs.back().b.avoid(pairs.back().a);
   }
   return pairs;
 }
@@ -177,12 +178,12 @@ std::vector<Drawing> drawings_of_partition() {
 }  // namespace
 
 std::vector<std::array<std::vector<NodeId>, 2>> sides_of(const scenario::Fault& rule, std::uint64_t seed,
-                                                         NodeId nodes) {
+                                                         NodeId nodes, std::uint64_t opening) {
   std::vector<std::array<std::vector<NodeId>, 2>> all;
   if (rule.kind != "partition") return all;
   for (Pair& pair : pairs_of(context_of(rule, seed, nodes))) {
-    all.push_back({pair.a.nodes(0), pair.b.nodes(0)});
-    std::erase_if(all.back()[1], [&](NodeId node) { return pair.a.matches(node, 0); });
+    all.push_back({pair.a.nodes(opening), pair.b.nodes(opening)});
+    std::erase_if(all.back()[1], [&](NodeId node) { return pair.a.matches(node, opening); });
   }
   return all;
 }

@@ -7,9 +7,28 @@
 
 #include "base/shown.hpp"
 #include "faults/kinds.hpp"
+#include "faults/selection.hpp"
 #include "faults/wording.hpp"
 
 namespace hearsay::faults {
+namespace {
+
+/// Whether a random kill has drawn a node that was down, so that its first draw does not name its victims.
+bool draws_again(const scenario::Fault& rule, const scenario::Scenario& scenario,
+                 const measure::Journal& journal) {
+  if (kind_of(rule).takes_down == nullptr || !rule.has("nodes") ||
+      !rule.get<scenario::Selector>("nodes").drawn_anew())
+    return false;
+  Selection drawn(rule.get<scenario::Selector>("nodes"),
+                  context_of(rule, scenario.seed, scenario.cluster.nodes), "nodes");
+  return std::ranges::any_of(drawn.nodes(0), [&](NodeId node) {
+    return std::ranges::none_of(journal.lives, [&](const measure::Journal::Life& life) {
+      return life.node == node && life.starts <= rule.window.at && life.ends >= rule.window.at;
+    });
+  });
+}
+
+}  // namespace
 
 scenario::Fault rule_of(const measure::Journal::Step& step, const scenario::Scenario& scenario) {
   scenario::Fault rule = scenario.faults.at(step.fault - 1U);
@@ -37,7 +56,7 @@ std::vector<Instruction> instructions_for(const measure::Journal& journal, const
   for (const measure::Journal::Step& step : journal.steps) {
     if (step.at > end) continue;
     const scenario::Fault rule = rule_of(step, scenario);
-    std::string text = Wording(rule, scenario).instruction() + '.';
+    std::string text = Wording(rule, scenario, !draws_again(rule, scenario, journal)).instruction() + '.';
     if (const std::optional<scenario::When>& when = scenario.faults.at(step.fault - 1U).when)
       text += fmt::format(" This starts {} after a log line that matches {}.", format_duration(when->after),
                           quote(when->log));

@@ -96,6 +96,36 @@ void Selection::resolve(std::uint64_t opening) {
   for (const scenario::RandomGroup& group : selector_.groups)
     draw(Key(seed_, "group " + group.name), size(group.count, group.share));
   if (selector_.drawn_anew()) draw(key_.with(opening), size(selector_.count, selector_.share));
+  if (selector_.drawn_anew() && avoided_) replace_avoided(opening);
+}
+
+void Selection::replace_avoided(std::uint64_t opening) {
+  NodeId lacking = 0;
+  for (const NodeId node : avoided_->nodes(opening))
+    if (chosen_.test(node)) {
+      chosen_.clear(node);
+      ++lacking;
+    }
+  if (lacking == 0) return;
+  for (const NodeId node : substitutes(opening))
+    if (lacking > 0 && !avoided_->matches(node, opening)) {
+      chosen_.set(node);
+      --lacking;
+    }
+}
+
+std::vector<NodeId> Selection::substitutes(std::uint64_t opening) {
+  if (!selector_.drawn_anew()) return {};
+  resolve(opening);
+  std::vector<std::pair<std::uint64_t, NodeId>> ranked;
+  rank(key_.with(opening), nodes_, [&](NodeId node, std::uint64_t place) {
+    if (!chosen_.test(node)) ranked.emplace_back(place, node);
+  });
+  std::ranges::sort(ranked);
+  std::vector<NodeId> all;
+  all.reserve(ranked.size());
+  for (const auto& [place, node] : ranked) all.push_back(node);
+  return all;
 }
 
 std::uint32_t Selection::size(std::uint32_t count, double share) const {

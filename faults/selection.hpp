@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -34,11 +35,19 @@ class Selection {
   /// The nodes that are selected in this opening, ascending.
   std::vector<NodeId> nodes(std::uint64_t opening);
 
+  /// The nodes that can stand in for selected ones, by their rank in this opening. Only a selector that is
+  /// drawn anew has any.
+  std::vector<NodeId> substitutes(std::uint64_t opening);
+
+  /// From now on, a drawn node that `other` selects gives way to a substitute.
+  void avoid(Selection other) { avoided_ = std::make_shared<Selection>(std::move(other)); }
+
   /// The number of nodes that a random selector with this count or share draws.
   std::uint32_t size(std::uint32_t count, double share) const;
 
  private:
   void resolve(std::uint64_t opening);
+  void replace_avoided(std::uint64_t opening);
   void draw(const Key& key, std::uint32_t count);
   bool draw(const Key& key, std::uint32_t count, double doubt);
 
@@ -47,6 +56,7 @@ class Selection {
   std::uint64_t seed_;
   NodeId nodes_;
   Bits chosen_;
+  std::shared_ptr<Selection> avoided_;
   std::uint64_t resolved_;  // the opening that `chosen_` belongs to
 };
 

@@ -37,6 +37,8 @@ class TakingDown final : public Momentary {
   }
 
  private:
+  bool takes_substitutes() const override { return true; }
+
   bool hit(NodeId node, Tick now, NodeControl& control) override {
     if (!control.take_down(node, way_)) return false;
     if (!plan_restart(node, now, control)) leaving_.push_back(node);
@@ -79,15 +81,16 @@ scenario::Fault keeping_the_node(scenario::Fault rule) {
 }
 
 std::vector<Parameter> parameters_of_takedown(std::vector<std::string_view> states, const Parameter& own) {
-  return {{"nodes", ParameterType::nodes, "",
-           "which nodes; a random choice is made anew each time the fault starts"},
-          {kRestart, ParameterType::duration_range, "never", "how long the nodes stay down"},
-          Parameter::choice("state", std::move(states),
-                            "what a restarted node still holds. wipe: nothing; keep: all it held"),
-          own,
-          Parameter::choice("address", {"same", "new"},
-                            "new: a server comes back with its name, at another address")
-              .only_for(Parameter::Needs::servers, "only their machines have addresses")};
+  return {
+      {"nodes", ParameterType::nodes, "",
+       "which nodes; a random choice is made anew each time the fault starts, among the nodes that are up"},
+      {kRestart, ParameterType::duration_range, "never", "how long the nodes stay down"},
+      Parameter::choice("state", std::move(states),
+                        "what a restarted node still holds. wipe: nothing; keep: all it held"),
+      own,
+      Parameter::choice("address", {"same", "new"},
+                        "new: a server comes back with its name, at another address")
+          .only_for(Parameter::Needs::servers, "only their machines have addresses")};
 }
 
 }  // namespace hearsay::faults

@@ -148,8 +148,8 @@ Kind throttle() {
                     }}},
           .longest_delay = longest_wait,
           .delay_keys = {"queue", "rate", "bytes"},
-          .instruction = "Limit the rate of the messages",
-          .narration = "the network limits the rate of the messages",
+          .instruction = "Limit, {sharing}, the rate of the messages",
+          .narration = "the network limits, {sharing}, the rate of the messages",
           .on_messages = new_fault<Throttle>};
 }
 

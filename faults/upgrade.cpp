@@ -41,6 +41,7 @@ class Upgrade final : public NodeFault {
     if (done_ == 0) pass_ = nodes_.nodes(opening_);
     node_ = pass_.at(done_);
     control.set_command(node_, command_);
+    note_victim(node_);
     if (control.take_down(node_, way_)) awaited_ = Awaited::exit;
     limit_.count();
     down_for_ = downtimes_.next();

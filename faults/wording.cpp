@@ -12,6 +12,7 @@
 #include "faults/kinds.hpp"
 #include "faults/restarts.hpp"
 #include "faults/selection.hpp"
+#include "faults/window.hpp"
 #include "scenario/fault_writer.hpp"
 #include "scenario/written.hpp"
 
@@ -121,6 +122,12 @@ std::string Wording::in(std::string text) {
     return Selection(rule_.get<Selector>("nodes"), context_, "nodes").nodes(0).size() == 1 ? "is" : "are";
   });
   fill("signal", [this] { return has_programs_ ? " with SIGKILL" : ""; });
+  fill("sharing", [this] {
+    return says("scope", "to")     ? "separately for each receiver"
+           : says("scope", "from") ? "separately for each sender"
+           : says("scope", "link") ? "separately for each link"
+                                   : "for all links together";
+  });
   fill("dropped", [this] {
     return says("what", "response")                  ? "responses to the messages"
            : says("what", "both")                    ? "messages (and of their responses)"
@@ -288,6 +295,30 @@ std::string description_of(const scenario::Fault& rule, const scenario::Scenario
   if (rule.effect == Effect::separates && cuts_without_splitting(rule, scenario))
     what += ". These links alone do not split the cluster";
   return fmt::format("{}: {}.", time_in_words(rule, scenario, is_one_run), what);
+}
+
+std::string choices_in_words(const scenario::Fault& rule, const scenario::Scenario& scenario, Tick end) {
+  constexpr std::uint64_t kMostTurns = 8;
+  const NodeId nodes = scenario.cluster.nodes;
+  if (nodes > kMostNodesToName || scenario::is_cued(rule)) return "";
+  const Context context = context_of(rule, scenario.seed, nodes);
+  const auto named = [](const std::vector<NodeId>& some) {
+    return ranges_in_words(Selector::of_nodes(some).ranges);
+  };
+  const std::uint64_t turns = Window(rule.window).first_from(end);
+  std::vector<std::string> all;
+  for (std::uint64_t turn = 0; turn < std::min(turns, kMostTurns); ++turn) {
+    std::vector<std::string> parts;
+    for (const auto& [one, other] : sides_of(rule, scenario.seed, nodes, turn))
+      parts.push_back(named(one) + " against " + named(other));
+    for (const auto& [selector, field] :
+         {std::pair(&rule.from, "from"), {&rule.to, "to"}, {&rule.opened_by, "opener"}})
+      if (selector->drawn_anew())
+        parts.push_back(fmt::format("{} {}", field, named(Selection(*selector, context, field).nodes(turn))));
+    all.push_back(fmt::format("{}", fmt::join(parts, ", ")));
+  }
+  if (turns > kMostTurns) all.emplace_back("…");
+  return fmt::format("{}", fmt::join(all, "; "));
 }
 
 }  // namespace hearsay::faults

@@ -54,4 +54,8 @@ bool cuts_without_splitting(const scenario::Fault& rule, const scenario::Scenari
 /// Says how Hearsay has understood a fault: which nodes, which links, when, and how much.
 std::string description_of(const scenario::Fault& rule, const scenario::Scenario& scenario, bool is_one_run);
 
+/// Names the random nodes of each of the first turns of a fault on messages, until `end`. Empty if they are
+/// unknown.
+std::string choices_in_words(const scenario::Fault& rule, const scenario::Scenario& scenario, Tick end);
+
 }  // namespace hearsay::faults

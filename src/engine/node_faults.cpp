@@ -46,7 +46,7 @@ bool Engine::kill(NodeId node, bool wipe) {
 bool Engine::restart(NodeId node) {
   if (is_up(node)) return false;
   nodes_.bring_up(node);
-  ledger_.up(node);
+  ledger_.up(node, now_);
   serve(node);
   tell({.at = now_, .kind = measure::Event::Kind::up, .life = ledger_.life(node), .to = node});
   changes_.push_back({NodeChange::What::up, node});

@@ -132,7 +132,8 @@ void Ledger::down(NodeId node) {
   --up_;
 }
 
-void Ledger::up(NodeId node) {
+void Ledger::up(NodeId node, Tick at) {
+  back_at_.put(node, at);
   HEARSAY_CHECK(down_.test(node), "a node came up twice");
   if (required_ == Required::nodes_up)
     for (const Slot slot : unreleased_)
@@ -295,17 +296,36 @@ void Ledger::settle(Slot slot, Tick at) {
   record.end = record.committed == kNever ? End::lost : End::committed;
   record.required = required_nodes();
   record.holding = record.required - entry.lacking;
-  if (required_ == Required::every_node && up_ < nodes_)
-    for (NodeId node = 0; node < nodes_; ++node)
-      if (!is_up(node) && entry.lacked_by(node)) {
-        if (++record.down <= VersionRecord::kMostDownNodes) record.down_nodes.push_back(node);
-      }
+  if (entry.lacking > 0 && (up_ < nodes_ || !back_at_.empty())) note_absent_nodes(entry);
   if (record.end == End::lost) explain(entry);
   entry.misses.clear();
   entry.settled = true;
   recovery_.settled(slot, at);
   if (!record.foreign) ++settled_;
   last_settled_ = std::max(last_settled_, at);
+}
+
+void Ledger::note_absent_nodes(Entry& entry) const {
+  VersionRecord& record = entry.record;
+  for (NodeId node = 0; node < nodes_; ++node) {
+    const bool has_returned = record.end == End::lost && back_at_[node] > record.published;
+    if (!must_hold(node) || !entry.lacked_by(node) || (is_up(node) && !has_returned)) continue;
+    ++(is_up(node) ? record.returned : record.down);
+    if (record.down_nodes.size() < VersionRecord::kMostDownNodes) record.down_nodes.push_back(node);
+  }
+}
+
+bool Ledger::still_holds(const Entry& entry, NodeId node) const {
+  if (!entry.held.empty()) return !entry.lacked_by(node);
+  return entry.last_held.test(node) && released_at_wipe_[node] <= entry.released_before;
+}
+
+/// Call this once for each version, when it is final which nodes hold it.
+void Ledger::count_shortfalls(const Entry& entry) {
+  if (back_at_.empty() || entry.record.foreign || (!entry.held.empty() && entry.lacking == 0)) return;
+  for (NodeId node = 0; node < nodes_; ++node)
+    if (back_at_[node] > entry.record.published && is_up(node) && !still_holds(entry, node))
+      restarted_.add(node, 1);
 }
 
 void Ledger::foreign(Slot slot) {
@@ -318,7 +338,10 @@ void Ledger::release(Slot slot, bool nodes_may_go_down) {
   Entry& entry = entries_[slot];
   if (recovery_.needs(slot) || entry.held.empty()) return;
   entry.released_before = released();
-  if (nodes_may_go_down || up_ < nodes_) entry.last_held = std::move(entry.held);
+  if (nodes_may_go_down || up_ < nodes_)
+    entry.last_held = std::move(entry.held);
+  else
+    count_shortfalls(entry);
   entry.held = Bits();
   entries_[unreleased_.back()].place = entry.place;
   unreleased_[entry.place] = unreleased_.back();
@@ -344,13 +367,10 @@ double Ledger::coverage(const Entry& entry) const {
   const bool none_required = required_nodes() == 0;
   const double nodes = none_required ? nodes_ : required_nodes();
   if (entry.last_held.empty() && !none_required) return (nodes - entry.lacking) / nodes;
-  const auto has = [&](NodeId node) {
-    if (!entry.held.empty()) return !entry.lacked_by(node);
-    return entry.last_held.test(node) && released_at_wipe_[node] <= entry.released_before;
-  };
+
   NodeId holding = 0;
   for (NodeId node = 0; node < nodes_; ++node)
-    holding += (none_required || must_hold(node)) && has(node) ? 1 : 0;
+    holding += (none_required || must_hold(node)) && still_holds(entry, node) ? 1 : 0;
   return holding / nodes;
 }
 
@@ -360,6 +380,7 @@ void Ledger::close(Tick at, bool interrupted, Outcome& outcome) {
     if (!settled(slot)) settle(slot, at);
   for (Entry& entry : entries_) {
     entry.record.coverage = coverage(entry);
+    if (!entry.held.empty() || !entry.last_held.empty()) count_shortfalls(entry);
     const bool may_commit = entry.record.end == End::lost && at < entry.record.published + deadline_;
     if (interrupted && may_commit) leave_open(entry.record);
     if (entry.meddled) {
@@ -373,6 +394,7 @@ void Ledger::close(Tick at, bool interrupted, Outcome& outcome) {
       messages_.sent == messages_.delivered + messages_.dropped + messages_.failed + messages_.in_flight,
       "the account of messages does not balance");
   outcome.messages = messages_;
+  outcome.restarted = restarted_;
   outcome.learned_digest = learned_;
   outcome.recovery = recovery_.result();
 }

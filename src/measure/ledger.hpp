@@ -54,7 +54,7 @@ class Ledger {
 
   /// A node went down, came up, or forgot all that it held and began its next life.
   void down(NodeId node);
-  void up(NodeId node);
+  void up(NodeId node, Tick at = 0);
   void wiped(NodeId node);
 
   /// A node no longer holds a version that it held.
@@ -203,6 +203,9 @@ class Ledger {
   void miss(Entry& entry, const Batch& batch);
   void came_in_vain(std::span<const Slot> told, NodeId to);
   void explain(Entry& entry) const;
+  void note_absent_nodes(Entry& entry) const;
+  void count_shortfalls(const Entry& entry);
+  bool still_holds(const Entry& entry, NodeId node) const;
   Event event_of(Event::Kind kind, Tick at, std::span<const Slot> told) const;
   void tell_sent(const Batch& batch, std::span<const Slot> told) const;
 
@@ -217,6 +220,8 @@ class Ledger {
   std::vector<Slot> unreleased_;             // versions that are not released, in any order
   Sparse<Life> lives_;
   Sparse<Slot> released_at_wipe_;  // how many versions were released when the node was last wiped
+  Sparse<Tick> back_at_{nodes_};   // when the node last came up again
+  Shortfalls restarted_;
   Tick last_settled_ = 0;
   std::size_t settled_ = 0;  // how many are settled or foreign
   Messages messages_;

@@ -41,6 +41,7 @@ void merge(Evidence& into, const Evidence& next) {
   into.eligible += next.eligible;
   into.hit += next.hit;
   into.units += next.units;
+  into.add_victims(next.victims);
   into.opened |= next.opened;
   into.shared |= next.shared;
   into.expected_hits += next.expected_hits;
@@ -154,6 +155,15 @@ Tally& Programs::measure(std::string_view figure) {
   return figures.front()[std::string(figure)];
 }
 
+void Shortfalls::add(NodeId node, std::uint64_t versions) {
+  auto place = std::ranges::lower_bound(named, node, {}, &OfNode::node);
+  if (place == named.end() || place->node != node) place = named.insert(place, {node, 0});
+  place->versions += versions;
+  if (named.size() <= kMostNamed) return;
+  of_others += named.back().versions;
+  named.pop_back();
+}
+
 double share_holding(const VersionRecord& version) {
   if (version.coverage) return *version.coverage;
   if (version.required == 0) return version.end == End::committed ? 1 : 0;  // all have gone down since
@@ -225,6 +235,8 @@ void merge(Outcome& into, Outcome&& next) {
   append(into.versions, std::move(next.versions), into.runs);
   append(into.foreign, std::move(next.foreign), into.runs);
   into.meddled += next.meddled;
+  for (const auto& [node, versions] : next.restarted.named) into.restarted.add(node, versions);
+  into.restarted.of_others += next.restarted.of_others;
   into.near_windows.sent += next.near_windows.sent;
   into.near_windows.hit += next.near_windows.hit;
   into.runs += 1;

@@ -68,9 +68,11 @@ struct VersionRecord {
   bool unsure = false;     ///< even if it is lost, it may have committed
   std::uint32_t sure = std::numeric_limits<std::uint32_t>::max();  ///< how many nodes surely hold it
 
-  /// The first few of the nodes that `down` counts.
+  /// The first few of the nodes that `down` and `returned` count.
   std::vector<NodeId> down_nodes = {};
   static constexpr std::size_t kMostDownNodes = 6;
+  std::uint32_t returned =
+      0;  ///< If lost: the nodes that lack it, were down after its publication, and are back.
 
   /// Whether a late machine or a foreign client may have changed which nodes the version reached.
   bool in_doubt() const { return unsure || latest == kNever; }
@@ -127,6 +129,12 @@ struct Evidence {
   static constexpr std::size_t kMostTimes = 1'000;
 
   HitUnits units = {};
+  std::vector<NodeId> victims = {};  ///< The first kMostTimes nodes that it hit, in order.
+
+  void add_victims(const std::vector<NodeId>& more) {
+    for (const NodeId node : more)
+      if (victims.size() < kMostTimes) victims.push_back(node);
+  }
 
   /// The fault acted at this instant. Call this once for each instant.
   void add_time(Tick at) {
@@ -324,6 +332,20 @@ struct NearWindows {
   std::uint64_t hit = 0;  ///< how often faults hit them
 };
 
+/// The versions that restarted nodes lack at the end of a run. Merged runs have the sums.
+struct Shortfalls {
+  struct OfNode {
+    NodeId node = 0;
+    std::uint64_t versions = 0;
+  };
+
+  static constexpr std::size_t kMostNamed = 6;
+  std::vector<OfNode> named = {};  ///< The nodes with the lowest numbers, ascending.
+  std::uint64_t of_others = 0;
+
+  void add(NodeId node, std::uint64_t versions);
+};
+
 /// What statistics count as one independent observation.
 enum class Unit { version, run };
 
@@ -352,6 +374,7 @@ struct Outcome {
   std::optional<Digest> trace_digest;     ///< only of deterministic worlds
   Digest learned_digest = {};             ///< who learned what in which life, no times
   std::optional<Lag> lag;                 ///< only of worlds in real time
+  Shortfalls restarted = {};
 };
 
 /// The figures that text, JSON and verdicts give of an outcome's versions. Open versions count only in

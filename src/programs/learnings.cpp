@@ -80,7 +80,7 @@ class Replay {
     const What before = std::exchange(states_[each.node], each.what);
     if (before == What::is_ready) ledger_.down(each.node);
     if (before == What::starts) ledger_.starting(false);
-    if (each.what == What::is_ready) ledger_.up(each.node);
+    if (each.what == What::is_ready) ledger_.up(each.node, each.at);
     if (each.what == What::starts) ledger_.starting(true);
     has_changed_ = true;
   }

@@ -171,7 +171,7 @@ class Columns final : private faults::NodeControl {
     down_.clear(node);
     --downs_;
     counts_from_.put(node, now_);
-    ledger_.up(node);
+    ledger_.up(node, now_);
     return true;
   }
 

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "base/rounded.hpp"
+#include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
@@ -213,9 +214,16 @@ LossLegend loss_legend(const Comparison& comparison) {
     for (const Setting& setting : comparison.rows.front().settings) keys.push_back(setting.key);
   LossLegend legend = loss_legend(scenarios, keys, total);
   for (std::size_t i = 0; i < comparison.rows.size(); ++i)
-    if (const auto lost = lost_to_down_nodes(comparison.rows[i].result.outcome); !lost.empty()) {
+    if (const std::uint64_t lost = count_lost_to_down_nodes(comparison.rows[i].result.outcome); lost > 0) {
       legend.notes.push_back(
-          fmt::format("Nodes that are down count in the rate. In row {}, {}.", i + 1, lost.front()));
+          fmt::format("Nodes that are down count in the rate. In row {}, {} missed only such nodes.", i + 1,
+                      shown_count(lost, "version")));
+      break;
+    }
+  for (std::size_t i = 0; i < comparison.rows.size(); ++i)
+    if (const std::string lacks = lacks_of_restarted_nodes(comparison.rows[i].result.outcome);
+        !lacks.empty()) {
+      legend.notes.push_back(fmt::format("In row {}, {}.", i + 1, lacks));
       break;
     }
   return legend;

@@ -77,6 +77,30 @@ std::string hits_in_words(const Evidence& fault, std::uint32_t runs) {
   return fmt::format("It hit {} of {} ({}).", fault.hit, shown_count(fault.eligible, "message"), share);
 }
 
+/// Names the nodes that a random fault has really hit in the only run.
+std::string description_of_run(scenario::Fault rule, const Evidence& fault, const Result& result) {
+  constexpr std::size_t kMostVictims = 20;
+  const auto description = [&] { return faults::description_of(rule, result.scenario, true); };
+  if (std::ranges::none_of(scenario::selectors_in(rule), &scenario::Selector::drawn_anew) || !fault.opened)
+    return description();
+  if (rule.window.every == 0) {
+    if (rule.effect == scenario::Effect::stops && fault.instants == 1 && !fault.victims.empty() &&
+        fault.victims.size() < Evidence::kMostTimes) {
+      std::vector<NodeId> victims = fault.victims;
+      std::ranges::sort(victims);
+      rule.parameters["nodes"] = scenario::Selector::of_nodes(victims);
+    }
+    return description();
+  }
+  const Tick end =
+      std::min(result.outcome.programs ? result.outcome.programs->healed : kNever, result.outcome.duration);
+  std::string chosen = fault.on_nodes ? "" : faults::choices_in_words(rule, result.scenario, end);
+  for (std::size_t i = 0; i < std::min(fault.victims.size(), kMostVictims); ++i)
+    chosen += fmt::format("{}node {}", i == 0 ? "" : ", ", fault.victims[i]);
+  if (fault.victims.size() > kMostVictims) chosen += ", …";
+  return description() + (chosen.empty() ? "" : " It chose, in this order: " + chosen + '.');
+}
+
 /// The description tells the whole course of a fault. This says if the only run has cut it short.
 std::string early_end(const Evidence& fault, const Result& result) {
   const auto rule = std::ranges::find(result.scenario.faults, fault.name, &scenario::Fault::name);
@@ -120,7 +144,8 @@ Table faults_of(const measure::Outcome& outcome) {
 std::string description_of(const Evidence& fault, const Result& result) {
   const auto rule = std::ranges::find(result.scenario.faults, fault.name, &scenario::Fault::name);
   if (rule == result.scenario.faults.end()) return "";
-  const std::string text = faults::description_of(*rule, result.scenario, result.outcome.runs == 1);
+  const std::string text = result.outcome.runs == 1 ? description_of_run(*rule, fault, result)
+                                                    : faults::description_of(*rule, result.scenario, false);
   return rule->has("command") || rule->when
              ? Masking(scenario::secrets_of(result.scenario), Reader::people).masked(text)
              : text;

@@ -240,7 +240,7 @@ Table metrics_of(const Result& result, bool has_details) {
       table.add({"Commit rate", commit_rate(outcome)});
     table.add({"Commit latency", latencies(summary) + precision(outcome)});
     if (!result.spread.empty()) table.add({"Spread", curve(result.spread)});
-    if (has_details || (summary.lost > 0 && summary.coverage < 1))
+    if (has_details || ((summary.lost > 0 || !outcome.programs) && summary.coverage < 1))
       table.add({"Nodes reached", coverage(summary)});
   }
   if (outcome.programs) add_checks(*outcome.programs, result.scenario, has_details, table);

@@ -5,9 +5,11 @@
 
 #include <map>
 
+#include "base/rounded.hpp"
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "faults/kinds.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -29,16 +31,31 @@ std::string reach(const Outcome& outcome, const VersionRecord& version) {
   return fmt::format("reached {} of {} nodes", version.holding, version.required);
 }
 
+/// The number of nodes that lack the version, and were down while it spread.
+std::uint32_t absent(const VersionRecord& version) { return version.down + version.returned; }
+
 bool missed_only_down_nodes(const Outcome& outcome, const VersionRecord& version) {
-  return version.end == measure::End::lost && version.down > 0 &&
-         version.down == version.required - version.holding && !wiped_out(outcome, version);
+  return version.end == measure::End::lost && absent(version) > 0 &&
+         absent(version) == version.required - version.holding && !wiped_out(outcome, version);
 }
 
 /// "node 2", "nodes 1 and 2", or "9 nodes (1, 2, 3, 4, 5, 6, …)".
 std::string down_nodes_of(const VersionRecord& version) {
-  if (version.down_nodes.size() == version.down) return nodes_in_words(version.down_nodes);
-  return shown_count(version.down, "node") +
+  if (version.down_nodes.size() == absent(version)) return nodes_in_words(version.down_nodes);
+  return shown_count(absent(version), "node") +
          (version.down_nodes.empty() ? "" : fmt::format(" ({}, …)", fmt::join(version.down_nodes, ", ")));
+}
+
+/// Returns `was down (fault "crash")`, or `were down for a while`.
+std::string absence_in_words(const Outcome& outcome, const VersionRecord& version) {
+  std::vector<std::string> kills;
+  for (const measure::Evidence& fault : outcome.faults)
+    if (std::ranges::find_first_of(fault.victims, version.down_nodes) != fault.victims.end() &&
+        faults::kind_named(fault.kind).known.effect == scenario::Effect::stops)
+      kills.push_back(quote(fault.name));
+  return fmt::format("{} down{}{}", absent(version) == 1 ? "was" : "were",
+                     version.returned > 0 ? " for a while" : "",
+                     kills.empty() ? "" : fmt::format(" (fault {})", fmt::join(kills, " or ")));
 }
 
 /// "version 8", "23 versions (8 to 30)", or "46 versions" if they do not follow each other in one run.
@@ -53,8 +70,8 @@ std::string versions_in_words(const Outcome& outcome, const std::vector<const Ve
 std::string obstacles(const Outcome& outcome, const VersionRecord& version) {
   if (wiped_out(outcome, version)) return "";
   std::string text;
-  if (version.down > 0)
-    text += fmt::format("; {} {} down", down_nodes_of(version), version.down == 1 ? "was" : "were");
+  if (absent(version) > 0)
+    text += fmt::format("; {} {}", down_nodes_of(version), absence_in_words(outcome, version));
   for (const measure::Taken& taken : version.taken) {
     text += fmt::format("; {} dropped {} to nodes that lack it", quote(outcome.faults.at(taken.fault).name),
                         shown_count(taken.messages, "message"));
@@ -116,28 +133,51 @@ std::vector<std::string> lost_to_down_nodes(const Outcome& outcome) {
   std::map<std::pair<std::uint32_t, std::vector<NodeId>>, std::vector<const VersionRecord*>> groups;
   for (const VersionRecord& version : outcome.versions)
     if (missed_only_down_nodes(outcome, version))
-      groups[{version.down, version.down_nodes}].push_back(&version);
+      groups[{absent(version), version.down_nodes}].push_back(&version);
   std::vector<std::string> sentences;
   std::size_t untold = 0;
   for (const auto& [nodes, all] : groups) {
     if (sentences.size() == kMostGroups)
       untold += all.size();
     else
-      sentences.push_back(fmt::format("{} missed only {}, which {} down", versions_in_words(outcome, all),
-                                      down_nodes_of(*all.front()), nodes.first == 1 ? "was" : "were"));
+      sentences.push_back(fmt::format(
+          "{} missed only {}, which {}", versions_in_words(outcome, all), down_nodes_of(*all.front()),
+          absence_in_words(outcome, *std::ranges::max(all, {}, &VersionRecord::returned))));
   }
   if (untold > 0)
     sentences.push_back(shown_count(untold, "more version") + " missed only nodes that were down");
   if (!groups.empty() && outcome.messages.dropped > 0)
     sentences.emplace_back(
         "faults also dropped messages, so these nodes might lack versions even if they were up");
-  if (!groups.empty())
+  if (!groups.empty() &&
+      std::ranges::none_of(outcome.versions, [](const VersionRecord& each) { return each.returned > 0; }))
     sentences.emplace_back("to ignore nodes that are down, set cluster.commit = \"alive\"");
   return sentences;
 }
 
+std::uint64_t count_lost_to_down_nodes(const Outcome& outcome) {
+  return static_cast<std::uint64_t>(std::ranges::count_if(
+      outcome.versions, [&](const VersionRecord& each) { return missed_only_down_nodes(outcome, each); }));
+}
+
+std::string lacks_of_restarted_nodes(const Outcome& outcome) {
+  if (outcome.programs || outcome.restarted.named.empty()) return "";
+  const auto mean = [&](std::uint64_t count) {
+    return rounded_number(static_cast<double>(count) / outcome.runs);
+  };
+  std::vector<std::string> parts;
+  for (const auto& [node, versions] : outcome.restarted.named)
+    parts.push_back(fmt::format("node {} lacks {}", node, mean(versions)));
+  if (outcome.restarted.of_others > 0)
+    parts.push_back(fmt::format("the others lack {} in all", mean(outcome.restarted.of_others)));
+  return fmt::format("restarted nodes still lack versions from before their restart{}: {}",
+                     outcome.runs > 1 ? ", in the mean of a run" : "", fmt::join(parts, ", "));
+}
+
 std::vector<std::string> lost_versions(const Outcome& outcome) {
   std::vector<std::string> sentences = lost_to_down_nodes(outcome);
+  if (std::string lacks = lacks_of_restarted_nodes(outcome); !lacks.empty())
+    sentences.insert(sentences.begin(), std::move(lacks));
   std::size_t all_lost = 0;
   std::size_t lost = 0;
   std::size_t perhaps_late = 0;

@@ -44,6 +44,10 @@ std::string in_full(const verdict::Judged& judged);
 
 /// Sentences on the versions that missed only nodes that were down. They name these nodes.
 std::vector<std::string> lost_to_down_nodes(const measure::Outcome& outcome);
+std::uint64_t count_lost_to_down_nodes(const measure::Outcome& outcome);
+
+/// Says which restarted nodes lack how many versions at the end. Empty for programs, whose checks tell that.
+std::string lacks_of_restarted_nodes(const measure::Outcome& outcome);
 
 /// Those sentences, and one on each other lost version: how far it got, and which faults dropped the messages
 /// to nodes that lack it. If there are many, the last sentence says how many more there are.

@@ -10,6 +10,15 @@ constexpr auto detail(const char* key, Value Struct::*member) {
   return record::Field{key, member, record::kAnyNumber}.optional();
 }
 
+/// Completes each record from the list with this key, if there is one.
+template <typename Record>
+void read_each(const record::Json& details, const char* key, std::vector<Record>& records) {
+  std::size_t place = 0;
+  if (details.contains(key))
+    record::for_each_in(details, key,
+                        [&](const record::Json& each) { record::read_fields(each, records.at(place++)); });
+}
+
 }  // namespace
 }  // namespace hearsay::store
 
@@ -88,7 +97,8 @@ template <>
 struct Declared<measure::VersionRecord> {
   using T = measure::VersionRecord;
   static constexpr std::tuple kFields = {store::detail("sent", &T::sent), store::detail("sure", &T::sure),
-                                         store::detail("down_nodes", &T::down_nodes)};
+                                         store::detail("down_nodes", &T::down_nodes),
+                                         store::detail("returned", &T::returned)};
 };
 
 template <>
@@ -98,11 +108,31 @@ struct Declared<measure::NearWindows> {
 };
 
 template <>
+struct Declared<measure::Evidence> {
+  using T = measure::Evidence;
+  static constexpr std::tuple kFields = {store::detail("victims", &T::victims)};
+};
+
+template <>
+struct Declared<measure::Shortfalls::OfNode> {
+  using T = measure::Shortfalls::OfNode;
+  static constexpr std::tuple kFields = {store::detail("node", &T::node),
+                                         store::detail("versions", &T::versions)};
+};
+
+template <>
+struct Declared<measure::Shortfalls> {
+  using T = measure::Shortfalls;
+  static constexpr std::tuple kFields = {store::detail("named", &T::named),
+                                         store::detail("of_others", &T::of_others)};
+};
+
+template <>
 struct Declared<measure::Outcome> {
   using T = measure::Outcome;
-  static constexpr std::tuple kFields = {store::detail("foreign", &T::foreign),
-                                         store::detail("meddled", &T::meddled),
-                                         store::detail("near_windows", &T::near_windows)};
+  static constexpr std::tuple kFields = {
+      store::detail("foreign", &T::foreign), store::detail("meddled", &T::meddled),
+      store::detail("near_windows", &T::near_windows), store::detail("restarted", &T::restarted)};
 };
 
 }  // namespace hearsay::record
@@ -114,6 +144,7 @@ std::string write_details(const Measured& measured) {
   const measure::Outcome& outcome = measured.outcome;
   record::Json all = record::written(outcome);
   all["caveats"] = measured.caveats;
+  all["faults"] = record::written(outcome.faults);
   record::Json& versions = all["versions"] = record::Json::array();
   for (std::size_t i = 0; i < outcome.versions.size(); ++i)
     if (const measure::VersionRecord& each = outcome.versions[i];
@@ -134,14 +165,12 @@ bool read_details(const std::string& text, Measured& measured) try {
   record::for_each_in(all, "versions", [&](const record::Json& each) {
     record::read_fields(each, outcome.versions.at(record::field_in<std::size_t>(each, "index")));
   });
+  read_each(all, "faults", outcome.faults);
   if (!outcome.programs) return true;
   measure::Programs& programs = *outcome.programs;
   record::read_fields(all.value("programs", record::Json()), programs);
-  std::size_t place = 0;
-  record::for_each_in(all, "findings", [&](const record::Json& each) {
-    record::read_fields(each, programs.findings.at(place++));
-  });
-  return place == programs.findings.size();
+  read_each(all, "findings", programs.findings);
+  return true;
 } catch (const record::Damage&) {
   return false;
 } catch (const std::out_of_range&) {
