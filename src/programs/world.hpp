@@ -179,7 +179,7 @@ class World final : private Cluster::Listener, private history::Observer {
     std::uint64_t requests;
     measure::Loss fragments;
   };
-  std::optional<Sent> sent_before_round_ = Sent{0, 0};  // It is empty during a recovery period.
+  std::optional<Sent> sent_before_round_ = Sent{0, 0, {}};  // It is empty during a recovery period.
   Tick deadline_ = scenario::last_deadline(scenario_);
   Tick last_absence_ = 0;  // when a node was last starting, leaving or silent
   bool is_in_stretch_ = false;

@@ -20,6 +20,7 @@
 #include "results/verdict/results.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/runs_at_once.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -62,7 +63,13 @@ void tell_changes(const Block& before, const std::string& program, Comparison& w
       return found == keys.end() ? "not set" : shortened(found->second);
     };
     if (says_the_same(value_in(before.keys), value_in(work.keys))) continue;
-    work.told.push_back(fmt::format("{} was {}, now is {}", key, value_in(before.keys), value_in(work.keys)));
+    const std::string was = value_in(before.keys);  // No scenario of today has its secrets.
+    work.told.push_back(fmt::format(
+        "{} was {}, now is {}", key,
+        before.keys.contains(key)
+            ? scenario::without_secrets(was, scenario::secrets_in_variable(key, before.keys.at(key)))
+            : was,
+        value_in(work.keys)));
   }
   if (!same_node_faults(before.keys, work.scenario))
     work.gaps.emplace_back("the number of messages is not compared, since the faults on nodes have changed");

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "programs/checks/judge.hpp"
+#include "programs/checks/signature.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -20,7 +21,7 @@ report::Notes notes_of_batch(const scenario::Scenario& scenario, const measure::
     if (each.standing <= checks::Standing::known && !each.figure->is_loss)
       notes.push_back({.text = fmt::format("{} does not hold with seed {}: {}", each.figure->expectation(),
                                            batch.seed + each.finding.run, each.finding.text),
-                       .topic = each.figure->expectation(),
+                       .topic = checks::signature_of(each.finding),
                        .gravity = each.figure->gravity});
   std::erase_if(notes, [](const report::Note& note) { return note.topic == report::kTopicOfModel; });
   return notes;
@@ -30,7 +31,8 @@ report::Notes notes_of_batch(const scenario::Scenario& scenario, const measure::
 
 void add_batch(const scenario::Scenario& scenario, const measure::Outcome& batch, report::LimitRow& row) {
   row.runs += batch.runs;
-  measure::add(row.losses, measure::losses_of(batch, scenario.programs.server.has_value()));
+  measure::add(row.losses, report::losses_without_cuts(scenario, batch));
+  measure::add(row.total_losses, measure::losses_of(batch, scenario.programs.server.has_value()));
   for (const measure::Evidence& fault : batch.faults)
     if (fault.hit > 0) row.faults_that_hit.insert(fault.name);
   std::ranges::move(notes_of_batch(scenario, batch), std::back_inserter(row.notes));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <string>
 
 #include "questions/changes.hpp"
@@ -86,6 +87,26 @@ void set_against(report::Comparison& comparison, std::size_t reference, double e
   for (report::Row& row : rows)
     if (!row.reference && !is_interrupted(rows[reference]) && !is_interrupted(row))
       row.standing = standing_of(row, rows[reference], error_of_row(comparison, error));
+}
+
+void compare_at_equal_loss(report::Comparison& comparison, std::size_t reference) {
+  const report::Row& first = comparison.rows[reference];
+  const auto is_loss = [&](const Setting& each) {
+    return report::is_loss_key(each.key, first.result.scenario);
+  };
+  if (std::ranges::none_of(first.settings, is_loss)) return;
+  std::map<std::vector<Setting>, const report::Row*> peers;
+  for (const report::Row& row : comparison.rows)
+    if (row.result.scenario.file == first.result.scenario.file && !is_interrupted(row))
+      peers.emplace(row.settings, &row);
+  for (report::Row& row : comparison.rows) {
+    std::vector<Setting> wanted = first.settings;
+    for (std::size_t i = 0; i < wanted.size(); ++i)
+      if (is_loss(wanted[i])) wanted[i] = row.settings.at(i);
+    if (const auto peer = peers.find(wanted);
+        peer != peers.end() && peer->second != &row && !is_interrupted(row))
+      row.at_equal_loss = standing_of(row, *peer->second, error_of_row(comparison));
+  }
 }
 
 // A winner beats each row before it, and no row after it beats the winner. So one pass finds the only

@@ -14,6 +14,10 @@ namespace hearsay::questions {
 /// row differs, some row is worse at some look with a probability of at most `error`.
 void set_against(report::Comparison& comparison, std::size_t reference, double error = verdict::kFalseAlarm);
 
+/// If the loss and other settings vary, compares each row with the settings of the reference at the loss of
+/// that row.
+void compare_at_equal_loss(report::Comparison& comparison, std::size_t reference);
+
 /// Marks the row that is better than every other row, if there is one.
 void mark_winner(report::Comparison& comparison);
 

@@ -54,6 +54,7 @@ class FaultReader {
       const bool is_momentary = !kind->momentary_with.empty() && table_.find(kind->momentary_with) != nullptr;
       const bool lasts = kind->lasting && !is_momentary;
       fault_.effect = is_momentary ? kind->momentary_effect : kind->effect;
+      fault_.is_on_messages = kind->on_messages;
       fault_.is_uniform = kind->is_uniform;
       find_ramp(*kind);
       read_parameters(kind->declaration);

@@ -166,6 +166,7 @@ class ScenarioReader {
       fields.read_as(keys.versions, whole_number(0, kMaxVersions, 20), publish.versions);
     else
       fields.read(keys.versions, publish.versions);
+    publish.has_default_versions = fields.find("versions") == nullptr && !known_.endless;
     fields.read(keys.interval, publish.interval, context_);
     fields.read(keys.deadline, publish.deadline);
     fields.read(keys.retry, publish.retry);

@@ -71,6 +71,7 @@ struct Publish {
   std::uint32_t fanout = 3;  ///< default: that of the protocol, if it has one
   Duration deadline = 30 * kSecond;
   bool retry = true;  ///< the initiator sends a version again if nobody answers
+  bool has_default_versions = false;
 
   // Where versions carry entries, nodes write them, and the initiator has nothing to do.
   std::uint32_t entries = 0;  ///< how many keys each version writes; 0: it carries nothing
@@ -188,6 +189,8 @@ struct Fault : Parameters {
   bool is_optional = false;  ///< it may hit nothing
 
   bool ramps(std::string_view parameter) const { return ramp && ramp->parameter == parameter; }
+
+  bool is_on_messages = false;
 
   bool spares_a_protocol() const { return !protocol.empty() && protocol != "ip"; }
 

@@ -312,6 +312,8 @@ int sweep(const SweepOptions& options, const std::string& program) {
                      " is of another release; continue it without --on, or use another --store");
   if (has_rows_of_the_first_release(store))
     for (Variant& row : rows) questions::set_retry_as_at_first(row.scenario);
+  if (options.rows.gate)
+    for (Variant& row : rows) questions::watch_traffic(row.scenario);
   const Failure filled = fill_store(options, rows, store, program);
   return worse(filled.exit_code, show(store, rows, reference, options.rows, filled.why));
 }

@@ -100,6 +100,7 @@ report::Row row_of(const Variant& variant, measure::Outcome outcome, std::option
 int show_comparison(report::Comparison comparison, std::optional<std::size_t> reference,
                     const RowOptions& options, std::optional<Duration> spent) {
   if (reference) questions::set_against(comparison, *reference);
+  if (reference) questions::compare_at_equal_loss(comparison, *reference);
   if (comparison.missing.empty() && options.outputs.any())
     questions::mark_winner(comparison);  // only files show it
   const questions::Undecided open = questions::find_undecided(comparison);

@@ -38,7 +38,8 @@ namespace {
 /// on work, not on time, so that every machine gives the same result.
 constexpr std::uint64_t kMostMessagesOfAll = 100'000'000;
 constexpr std::uint32_t kMostRunsOfOne = 1'000'000;
-constexpr std::uint32_t kMostRunsOfAuto = 10'000;  // --repeat auto has no limit on messages
+constexpr std::uint32_t kMostRunsOfAuto = 10'000;    // --repeat auto has no limit on messages
+constexpr Duration kTimeOfAddedRuns = 30 * kSecond;  // of one scenario in real time
 
 std::string command_to_repeat(const scenario::Scenario& scenario, const RunOptions& options) {
   Overrides alone = options.overrides;
@@ -179,8 +180,20 @@ class Suite {
                verdict::rates_decided(scenario, merged, rates_);
       };
     }
+    const bool adds_live_runs = !job.enough && !options_.repeat_of(scenario) && !options_.page &&
+                                scenario.world == "live" && verdict::count_rates(scenario) > 0;
+    if (adds_live_runs) {
+      job.most_runs = options_.old.max_runs.value_or(kMostRunsOfAuto);
+      job.enough = [&](measure::Outcome merged) {
+        merged.sequential = merged.runs > 1;
+        const auto runs = static_cast<std::uint64_t>(
+            1 + kTimeOfAddedRuns / std::max<Duration>(merged.duration / merged.runs, 100 * kMillisecond));
+        return !verdict::more_runs_may_decide(scenario, merged, rates_, runs);
+      };
+    }
     spreading_.clear();
     runner::Runs merged = runner_.run(job, watch);
+    if (adds_live_runs && merged.outcome) merged.outcome->sequential = merged.outcome->runs > 1;
     trace_.reset();
     return merged;
   }

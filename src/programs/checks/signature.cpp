@@ -159,12 +159,15 @@ void hide_secrets_in_signatures(const scenario::Scenario& scenario, std::vector<
       if (std::ranges::count_if(each, [](unsigned char letter) { return std::isalnum(letter) != 0; }) >=
           kLeastLetters)
         spellings.push_back(each);
-  for (measure::Finding& finding : findings)
-    if (std::string mark = scenario::without_secrets(finding.mark, spellings);
-        mark != finding.mark && !scenario.search.known.contains(signature_of(finding))) {
-      finding.old_signatures.insert(signature_of(finding));
-      finding.mark = std::move(mark);
-    }
+  for (measure::Finding& finding : findings) {
+    const std::string before = signature_of(finding);
+    if (scenario.search.known.contains(before)) continue;
+    finding.mark = scenario::without_secrets(finding.mark, spellings);
+    const std::string in_08 = signature_of(finding);  // That release left the frame as it was.
+    if (finding.frame) finding.frame = scenario::without_secrets(*finding.frame, spellings);
+    for (const std::string& old : {before, in_08})
+      if (old != signature_of(finding)) finding.old_signatures.insert(old);
+  }
 }
 
 }  // namespace hearsay::checks

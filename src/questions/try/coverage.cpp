@@ -155,7 +155,8 @@ void want_features_of(const Subject& subject, const std::set<Build>& builds, boo
   add(searches, kMarathon, kMoreRuns);
   if (searches) want_choices_of(subject, recorder);
   want_bounds_of(subject, recorder);
-  for (const std::string& caveat : verdict::caveats_of(subject.file)) recorder.want({Of::caveat, caveat}, {});
+  for (const std::string& caveat : verdict::caveats_of_nodes(subject.file))
+    recorder.want({Of::caveat, caveat}, {});
   if (const std::string why = verdict::why_nothing_is_checked(subject.file); !why.empty())
     recorder.end_test("members and data", {record::Test::End::undecided, "not tested: " + why});
 }

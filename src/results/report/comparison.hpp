@@ -34,6 +34,8 @@ struct Row {
   measure::Method method = measure::Method::present;  ///< a row from a store may have an earlier one
   std::string show = {};  ///< This command runs it with the seed that is appended. It is empty if none does.
   bool has_signatures = true;  ///< A row from a store of release 0.8 or earlier lacks them.
+  /// In a grid: how it compares with the settings of the reference at its own loss.
+  std::optional<Standing> at_equal_loss = {};
 };
 
 /// Returns "loss=30%", or "wifi loss=30%" if `scenario` is not empty.

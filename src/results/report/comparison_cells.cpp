@@ -42,10 +42,10 @@ std::string difference_cell(const Row& row) {
 }
 
 /// "worse: p50"
-std::string remark(const Row& row) {
-  if (!row.standing || row.standing->is == Standing::Is::alike) return "";
-  const std::string& in = row.standing->in;
-  if (std::ranges::count(row.standing->changes, verdict::Change::Of::signature, &verdict::Change::of) > 0)
+std::string remark(const std::optional<Standing>& standing) {
+  if (!standing || standing->is == Standing::Is::alike) return "";
+  const std::string& in = standing->in;
+  if (std::ranges::count(standing->changes, verdict::Change::Of::signature, &verdict::Change::of) > 0)
     return "worse: a new failure";
   const std::string_view what = in == "commit_rate" ? "commits"
                                 : in == "coverage"  ? "nodes reached"
@@ -53,7 +53,7 @@ std::string remark(const Row& row) {
                                     ? std::string_view(in).substr(in.find('.') + 1)
                                 : in == "messages.sent" ? "messages"
                                                         : std::string_view(in);
-  return fmt::format("{}{}{}", to_string(row.standing->is), in.empty() ? "" : ": ", printable(what));
+  return fmt::format("{}{}{}", to_string(standing->is), in.empty() ? "" : ": ", printable(what));
 }
 
 bool any_never_entered(const Comparison& comparison) {
@@ -208,7 +208,7 @@ LossLegend loss_legend(const Comparison& comparison) {
   measure::Losses total;
   for (const Row& row : comparison.rows) {
     scenarios.push_back(&row.result.scenario);
-    measure::add(total, losses_of(row.result));
+    measure::add(total, losses_without_cuts(row.result));
   }
   if (!comparison.rows.empty())
     for (const Setting& setting : comparison.rows.front().settings) keys.push_back(setting.key);
@@ -256,7 +256,8 @@ std::vector<Table::Column> columns(const Comparison& comparison, const LossLegen
   for (const checks::Figure* figure : figures_in(comparison))
     all.push_back({heading_of_figure(*figure), Align::right, rank(figure->name, figure->rank)});
   if (has_failing_runs(comparison)) all.push_back({"passing runs", Align::right});
-  all.push_back({"", Align::left});
+  if (is_grid_of_losses(comparison)) all.push_back({"at equal loss", Align::left});
+  all.push_back({is_grid_of_losses(comparison) ? "overall" : "", Align::left});
   return all;
 }
 
@@ -264,17 +265,19 @@ std::vector<std::vector<std::string>> cells(const Comparison& comparison, const 
   const std::vector<const checks::Figure*> figures = figures_in(comparison);
   const bool with_versions = has_versions(comparison);
   const bool with_runs = has_failing_runs(comparison);
+  const bool with_peers = is_grid_of_losses(comparison);
   std::vector<std::vector<std::string>> lines;
   for (const Row& row : comparison.rows) {
     std::vector<std::string>& all = lines.emplace_back();
     if (comparison.by_scenario) all.push_back(printable(scenario_of(comparison, row)));
     for (const Setting& setting : row.settings) all.push_back(printable(setting.value));
-    for (const LossName& unit : loss.units) all.push_back(loss_cell(losses_of(row.result), unit));
+    for (const LossName& unit : loss.units) all.push_back(loss_cell(losses_without_cuts(row.result), unit));
     if (with_versions) std::ranges::move(cells_of_versions(row), std::back_inserter(all));
     for (const checks::Figure* figure : figures) all.push_back(figure_cell(*figure, row));
     if (const std::uint32_t runs = row.result.outcome.runs; with_runs)
       all.push_back(fmt::format("{}/{}", runs - count_failing_runs(row.result), runs));
-    all.push_back(remark(row));
+    if (with_peers) all.push_back(remark(row.at_equal_loss));
+    all.push_back(remark(row.standing));
   }
   return lines;
 }
@@ -294,6 +297,10 @@ std::uint64_t count_failing_runs(const Result& result) {
 bool has_failing_runs(const Comparison& comparison) {
   return std::ranges::any_of(comparison.rows,
                              [](const Row& row) { return count_failing_runs(row.result) > 0; });
+}
+
+bool is_grid_of_losses(const Comparison& comparison) {
+  return std::ranges::any_of(comparison.rows, [](const Row& row) { return row.at_equal_loss.has_value(); });
 }
 
 std::string name_of_row(std::string scenario, const std::vector<Setting>& settings) {

@@ -42,6 +42,9 @@ std::string legend_of_servers();
 /// Names the rows in which the machine lagged. It is empty if there is none.
 std::string note_on_lag(const Comparison& comparison);
 
+/// Whether the loss and other settings vary.
+bool is_grid_of_losses(const Comparison& comparison);
+
 /// Whether any row has versions.
 bool has_versions(const Comparison& comparison);
 

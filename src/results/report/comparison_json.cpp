@@ -42,6 +42,7 @@ Json object(const Comparison& comparison, const Row& row) {
   shown["versus_reference"] = versus_reference(comparison, row);
   shown["theory"] = row.theory ? Json({{"commit_rate", *row.theory}}) : Json();
   shown["winner"] = row.winner;
+  shown["at_equal_loss"] = row.at_equal_loss ? Json(to_string(row.at_equal_loss->is)) : Json();
   return shown;
 }
 

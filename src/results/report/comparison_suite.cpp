@@ -64,7 +64,12 @@ std::vector<TestSuite> test_suites(const Comparison& comparison) {
     if (row.standing) suite.cases.push_back(difference_case(row, row.result.command));
     suites.push_back(std::move(suite));
   }
-  for (const Missing& missing : comparison.missing) suites.push_back(test_suite(missing));
+  for (const Missing& missing : comparison.missing) {
+    TestCase& evidence = suites.emplace_back(test_suite(missing)).cases.front();
+    if (!comparison.has_gate || !missing.why.empty()) continue;
+    evidence.end = TestCase::End::error;
+    evidence.type = "inconclusive";
+  }
   return suites;
 }
 

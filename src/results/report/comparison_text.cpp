@@ -67,7 +67,12 @@ std::string legend_of_table(const Comparison& comparison, bool has_details, bool
   const bool has_figures = !figures_in(comparison).empty();
   return (has_failing_runs(comparison) ? "A passing run fails no expectation; those on rates do not count.\n"
                                        : "") +
-         (has_rules ? legend(has_intervals) : "") + (has_rules && has_figures ? legend_of_servers() : "") +
+         (has_rules ? legend(has_intervals) : "") +
+         (is_grid_of_losses(comparison)
+              ? "\"Overall\" compares a row with the reference row. \"At equal loss\" compares it\nwith the "
+                "reference's other settings at the row's own loss.\n"
+              : "") +
+         (has_rules && has_figures ? legend_of_servers() : "") +
          (has_figures ? "Counts are the mean of a run. Packets, bytes and connections count the time\nunder "
                         "load. Times other than latencies are the longest of all runs.\n"
                       : "");

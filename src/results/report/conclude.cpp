@@ -5,6 +5,8 @@
 #include <fmt/ranges.h>
 #include <algorithm>
 
+#include "programs/checks/after_load.hpp"
+#include "programs/checks/kinds.hpp"
 #include "results/report/check.hpp"
 #include "results/report/comparison.hpp"
 #include "results/report/comparison_cells.hpp"
@@ -83,6 +85,16 @@ Notes notes_of_check(const Check& check) {
   return notes;
 }
 
+/// A gate watches servers for longer, but a store may have been filled without one.
+bool lacks_traffic_after_load(const Result& result) {
+  if (!result.outcome.programs || !result.scenario.programs.server ||
+      result.scenario.clients.quiet.value_or(kNever) / 2 >= checks::kTimeAfterLoad)
+    return false;
+  const std::optional<measure::Tally> time =
+      result.outcome.programs->tally_of(checks::figure_named("bytes_after")->per);
+  return time && time->greatest < checks::kTimeAfterLoad;
+}
+
 /// Rows are meant to differ. So without a gate, only a new failure makes a worse row worth a note.
 Notes notes_of_row(const Row& row, bool has_gate) {
   Notes notes;
@@ -94,6 +106,10 @@ Notes notes_of_row(const Row& row, bool has_gate) {
   add_changes(changes, "the reference", has_gate ? row.show : "", notes);
   std::ranges::copy_if(notes_of_compared(row.result), std::back_inserter(notes),
                        [](const Note& note) { return note.topic != kTopicOfModel; });
+  if (has_gate && lacks_traffic_after_load(row.result))
+    notes.push_back({Level::not_checked,
+                     "these runs are too short to compare the traffic after the load. To get it, sweep again "
+                     "with --set clients.watch=30s"});
   if (!row.has_signatures && row.result.outcome.programs)
     notes.push_back(
         {Level::not_checked,

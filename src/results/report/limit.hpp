@@ -29,7 +29,8 @@ struct LimitRow {
   std::uint64_t held = 0;  ///< in how many of them
   Duration watched = 0;    ///< how long faults could act in all of them
 
-  measure::Losses losses = {};
+  measure::Losses losses = {};  ///< Without partitions.
+  measure::Losses total_losses = {};
   Notes notes = {};
   std::set<std::string> faults_that_hit = {};
 };

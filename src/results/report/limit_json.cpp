@@ -19,7 +19,7 @@ Json limit_rows(const Limit& limit) {
                    {"never_entered", row.never_entered},
                    {"verdict", verdict::to_string(row.verdict)},
                    {"sure", row.sure},
-                   {"measured_loss", losses_object(row.losses)},
+                   {"measured_loss", losses_object(row.total_losses)},
                    {"held", limit.of_runs ? Json(row.held) : Json()},
                    {"watched_ms", limit.of_runs ? Json(milliseconds(row.watched)) : Json()}});
   return all;

@@ -78,7 +78,8 @@ std::string where(const Limit& limit, const std::vector<LimitRow>& rows, const v
 /// "holds up to a loss of 41%, and fails from 44% on".
 std::string course(const Limit& limit, const std::vector<LimitRow>& rows) {
   const std::vector<verdict::Stretch> all = stretches(rows).all;
-  if (all.empty()) return "is inconclusive at every value that was tried: more versions are needed";
+  if (all.empty())
+    return "is inconclusive at every value that was tried: it needs more runs than the search makes";
   const verdict::Stretch& first = all.front();
   if (first.first == 0 && first.last + 1 == rows.size())
     return fmt::format("{} at every value that was tried, from {} to {}", finding(first.verdict),
@@ -135,7 +136,8 @@ std::string remarks(const Limit& limit) {
   values.reserve(unknown.size());
   for (const std::size_t i : unknown) values.push_back(limit.rows[i].value);
   if (!all.empty() && !values.empty())
-    text += fmt::format(" At {} it is inconclusive: more versions are needed.", fmt::join(values, ", "));
+    text += fmt::format(" At {} it is inconclusive: it needs more runs than the search makes.",
+                        fmt::join(values, ", "));
   values.clear();
   for (const LimitRow& row : limit.rows)
     if (!row.sure && row.verdict != verdict::Verdict::inconclusive) values.push_back(row.value);

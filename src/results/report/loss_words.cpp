@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
@@ -106,8 +107,11 @@ void add_dropping_faults(const scenario::Scenario& scenario, const std::string& 
     const auto is_own = [&](const std::string& key) { return key.starts_with("fault." + fault.name + '.'); };
     if (std::ranges::any_of(keys, is_own)) continue;
     add_once(legend.other_faults, fault.name);
-    add_once(legend.notes, fmt::format("The measured loss includes the fault {}{}. {}", quote(fault.name),
-                                       origin, printable(faults::description_of(fault, scenario, false))));
+    add_once(
+        legend.notes,
+        fmt::format("The measured loss {} the fault {}{}. {}",
+                    fault.effect == scenario::Effect::separates ? "leaves out" : "includes",
+                    quote(fault.name), origin, printable(faults::description_of(fault, scenario, false))));
     if (adds_loss && fault.has("probability"))
       add_once(legend.advice,
                {fmt::format("To vary {} instead of adding a loss to it, give this option and no --loss:",
@@ -120,6 +124,33 @@ void add_dropping_faults(const scenario::Scenario& scenario, const std::string& 
 
 measure::Losses losses_of(const Result& result) {
   return measure::losses_of(result.outcome, result.scenario.programs.server.has_value());
+}
+
+/// Each fault sees only what the earlier ones have left, so the shares that survive them multiply.
+measure::Losses losses_without_cuts(const scenario::Scenario& scenario, const measure::Outcome& outcome) {
+  measure::Losses losses = measure::losses_of(outcome, scenario.programs.server.has_value());
+  measure::Loss& loss = losses.begin()->second;  // A partition drops no whole requests.
+  std::vector<std::pair<bool, double>> steps;
+  double cut = 0;
+  double other_hits = 0;
+  for (std::size_t i = 0; i < std::min(scenario.faults.size(), outcome.faults.size()); ++i) {
+    if (!scenario.faults[i].may_drop()) continue;
+    const measure::Evidence& fault = outcome.faults[i];
+    const auto [is_cut, hits] =
+        steps.emplace_back(scenario.faults[i].effect == scenario::Effect::separates,
+                           static_cast<double>(fault.hit - fault.units.requests - fault.units.responses));
+    (is_cut ? cut : other_hits) += hits;
+  }
+  if (cut == 0 || !loss.sent) return losses;
+  const double drops_per_hit = other_hits == 0 ? 0 : (static_cast<double>(loss.dropped) - cut) / other_hits;
+  auto left = static_cast<double>(*loss.sent);
+  double survivors = left;
+  for (const auto& [is_cut, hits] : steps) {
+    if (!is_cut && left > 0) survivors *= 1 - hits * drops_per_hit / left;
+    left -= is_cut ? hits : hits * drops_per_hit;
+  }
+  loss.dropped = *loss.sent - static_cast<std::uint64_t>(std::llround(std::max(survivors, 0.0)));
+  return losses;
 }
 
 std::optional<double> loss_rate(const measure::Losses& losses, const LossName& name) {

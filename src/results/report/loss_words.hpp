@@ -27,6 +27,12 @@ inline constexpr LossName kLossNames[] = {
 
 measure::Losses losses_of(const Result& result);
 
+/// Returns the loss on the links that no partition has cut. Tables and charts of loss rates show this one.
+measure::Losses losses_without_cuts(const scenario::Scenario& scenario, const measure::Outcome& outcome);
+inline measure::Losses losses_without_cuts(const Result& result) {
+  return losses_without_cuts(result.scenario, result.outcome);
+}
+
 /// Returns nothing if the rate in this unit is unknown.
 std::optional<double> loss_rate(const measure::Losses& losses, const LossName& name);
 

@@ -70,6 +70,7 @@ void Masking::mask(Row& row) const {
   mask(row.result);
   for (Setting& setting : row.settings) mask_names(setting.value);
   if (row.standing) mask_names(row.standing->changes, row.standing->in);
+  if (row.at_equal_loss) mask_names(row.at_equal_loss->in);
 }
 
 void Masking::mask(Comparison& comparison) const { mask_all(comparison.rows, comparison.missing); }

@@ -83,9 +83,9 @@ std::string next_setting(const Comparison& comparison, const std::string& along,
       if (!best || step.points > best->points) best = step;
     }
     if (!best) continue;
-    const std::string place =
-        along == now.key ? ""
-                         : " at " + labels.place(value_of(*best->to, along), losses_of(best->to->result));
+    const std::string place = along == now.key ? ""
+                                               : " at " + labels.place(value_of(*best->to, along),
+                                                                       losses_without_cuts(best->to->result));
     return sentence(fmt::format("{} {}", now.key.substr(kOfProtocol.size()), *next), *best, place);
   }
   return "";

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "base/shown.hpp"
 #include "results/report/layout.hpp"
@@ -42,8 +43,11 @@ std::string markdown_of(const Conclusion& conclusion) {
       conclusion.verdict ? fmt::format("**verdict: {}**. ", verdict::to_string(*conclusion.verdict)) : "";
   text += markdown_text(conclusion.counts) + ".\n";
   bool is_in_list = false;
+  bool has_gaps = false;
   for (const Note& note : conclusion.notes) {
-    text += fmt::format("{}- {} {}\n", is_in_list ? "" : "\n", mark_of(note.level),
+    const bool is_gap = note.level == Note::Level::not_checked;
+    text += is_gap && !std::exchange(has_gaps, true) ? "\nNot checked:\n\n" : is_in_list ? "" : "\n";
+    text += fmt::format("- {}{}\n", is_gap ? "" : std::string(mark_of(note.level)) + ' ',
                         markdown_text(note.sentence()));
     is_in_list = note.command.empty();
     if (!is_in_list) text += markdown_code(note.command);

@@ -7,6 +7,7 @@
 #include "base/shown.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/checks/signature.hpp"
 #include "results/report/report.hpp"
 #include "results/report/result_tables.hpp"
 #include "results/verdict/caveats.hpp"
@@ -16,6 +17,15 @@ namespace hearsay::report {
 namespace {
 
 using Level = Note::Level;
+
+/// Different bugs may break the same expectation, and their notes must not merge.
+std::string signatures_of(const scenario::Figure* figure, const measure::Outcome& outcome) {
+  std::set<std::string> all;
+  if (figure != nullptr && outcome.programs)
+    for (const measure::Finding& each : outcome.programs->findings_of(figure->name))
+      all.insert(checks::signature_of(each));
+  return fmt::format("{}", fmt::join(all, "\n"));
+}
 
 Notes notes_of_expectations(const Result& result) {
   Notes all;
@@ -31,7 +41,7 @@ Notes notes_of_expectations(const Result& result) {
                                                                         : Level::inconclusive,
                    .text = fmt::format("{} {}: {}", in_full(judged), fails ? "does not hold" : "is undecided",
                                        judged.why),
-                   .topic = in_full(judged) + (fails ? "" : "?"),
+                   .topic = in_full(judged) + (fails ? signatures_of(figure, result.outcome) : "?"),
                    .gravity = figure != nullptr ? figure->gravity : 0,
                    .has_case = true});
   }

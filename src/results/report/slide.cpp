@@ -38,8 +38,6 @@ class Axis {
                     : static_cast<double>(std::ranges::find(values_, value) - values_.begin());
   }
 
-  bool is_numeric() const { return numeric_; }
-
   /// At most ten values, evenly chosen.
   std::vector<Slide::Tick> ticks(const Labels& labels) const {
     constexpr std::size_t kMost = 10;
@@ -79,7 +77,7 @@ LabelsByKey labels_of(const Comparison& comparison, const LossLegend& loss) {
     const bool has_one_loss = std::ranges::count_if(row.settings, sets_loss) == 1;
     for (const Setting& each : row.settings)
       all.try_emplace(each.key, each.key, has_one_loss && sets_loss(each) ? loss : LossLegend())
-          .first->second.add(each.value, losses_of(row.result));
+          .first->second.add(each.value, losses_without_cuts(row.result));
   }
   return all;
 }
@@ -126,51 +124,6 @@ std::string ends_of(const Slide& slide, const std::string& key, const std::vecto
   return text + fmt::format(" {0} {1}; {2} do {0} {3}", key.empty() ? "in" : "at",
                             labels.place(values[one], losses[one]), rounded_share(points[other].rate),
                             labels.brief(values[other], losses[other]));
-}
-
-/// The knee of a curve: the point that lies farthest from the straight line between its ends. Nothing if that
-/// is less than a sixth of the curve's height. The points are in the order of x.
-template <typename Height>
-std::optional<std::size_t> knee_of(const std::vector<Slide::Point>& points, Height height) {
-  const double rise = height(points.back()) - height(points.front());
-  const double run = points.back().x - points.front().x;
-  std::optional<std::size_t> knee;
-  double farthest = std::abs(rise) / 6;
-  for (std::size_t i = 1; i + 1 < points.size() && run > 0; ++i) {
-    const double straight = height(points.front()) + rise * (points[i].x - points.front().x) / run;
-    if (const double off = std::abs(height(points[i]) - straight); off > farthest) {
-      farthest = off;
-      knee = i;
-    }
-  }
-  return knee;
-}
-
-/// Where the rate bends, if its ends surely differ by a point or more. Else where the median latency does, if
-/// its ends differ by half. `values` belong to the points, and must be numbers.
-std::optional<Slide::Tick> bend_of(std::vector<Slide::Point> points, const std::vector<std::string>& values,
-                                   const Labels& labels) {
-  std::ranges::sort(points, {}, &Slide::Point::x);
-  const Slide::Point& first = points.front();
-  const Slide::Point& last = points.back();
-  constexpr double kPoint = 0.01;
-  const bool rate_changes =
-      std::abs(first.rate - last.rate) >= kPoint &&
-      (first.interval.low > last.interval.high || last.interval.low > first.interval.high);
-  const auto median = [](const Slide::Point& point) { return static_cast<double>(point.p50.value_or(0)); };
-  std::optional<std::size_t> knee;
-  if (rate_changes)
-    knee = knee_of(points, [](const Slide::Point& point) { return point.rate; });
-  else if (std::ranges::all_of(points, [](const Slide::Point& point) { return point.p50.has_value(); }) &&
-           std::max(median(first), median(last)) > 1.5 * std::min(median(first), median(last)))
-    knee = knee_of(points, median);
-  if (!knee) return {};
-  const double x = points[*knee].x;
-  const std::string value = printable(labels.tick(*std::ranges::find(values, std::optional(x), number_of)));
-  if (!rate_changes) return Slide::Tick{x, "the latency bends at " + value};
-  if (points[*knee].rate < std::max(first.rate, last.rate) - kPoint)
-    return Slide::Tick{x, "the rate bends at " + value};
-  return Slide::Tick{x, (first.rate > last.rate ? "the rate falls after " : "the rate rises until ") + value};
 }
 
 /// "loss-30, 50 nodes". Leaves out what differs between the rows.
@@ -239,10 +192,15 @@ bool tell_worse_row(const Comparison& comparison, const std::string& key, const 
                          : fmt::format("{} from {} to {}", name(each), shown_value(each, each.before),
                                        shown_value(each, each.now)));
   const std::string value = value_in(comparison, *worse, key);
-  slide.headline = fmt::format("Worse {} {}: {}", key.empty() ? "in" : "at",
-                               labels.at(key).place(value, losses_of(worse->result)), losses.front());
+  slide.headline =
+      fmt::format("Worse {} {}: {}", key.empty() ? "in" : "at",
+                  labels.at(key).place(value, losses_without_cuts(worse->result)), losses.front());
   if (slide.lines.size() > 1)
     slide.below = "The headline is about " + line_of(comparison, *worse, key, &labels) + ". ";
+  if (const auto rows =
+          std::ranges::count_if(comparison.rows, [](const Row& row) { return !regressions_of(row).empty(); });
+      rows > 1)
+    slide.below += fmt::format("In all, {} rows are worse. ", rows);
   losses.resize(std::min<std::size_t>(losses.size(), 5));
   if (losses.size() > 1)
     slide.below += fmt::format("Also: {}. ", fmt::join(losses.begin() + 1, losses.end(), "; "));
@@ -312,7 +270,7 @@ Slide slide_of(const Comparison& comparison) {
     line->points.push_back({axis.position(value_in(comparison, row, key)), rate.value().value_or(0),
                             rate.interval(), latency(summary, 0.5), latency(summary, 0.99)});
     for (const checks::Figure* figure : figures) line->points.back().figures.push_back(plotted(*figure, row));
-    all_losses.push_back(losses_of(row.result));
+    all_losses.push_back(losses_without_cuts(row.result));
     if (line != slide.lines.begin()) continue;
     of_first.push_back(value_in(comparison, row, key));
     losses_of_first.push_back(all_losses.back());
@@ -326,13 +284,15 @@ Slide slide_of(const Comparison& comparison) {
   }
   if (slide.lines.size() == 1) slide.lines.front().name.clear();
   slide.scenario = subject_of(comparison);
-  if (axis.is_numeric() && figures.empty())
-    slide.bend = bend_of(slide.lines.front().points, of_first, labels.at(key));
+
   if (figures.empty() || !tell_worse_row(comparison, key, labels, slide)) {
     const bool all = comparison.rows.front().result.scenario.cluster.commit == scenario::CommitRule::all;
-    slide.headline = slide.has_rate ? ends_of(slide, key, of_first, losses_of_first, labels.at(key),
-                                              all ? "reach all nodes" : "reach all nodes that are up")
-                                    : "No row is significantly worse than the reference";
+    slide.headline =
+        slide.has_rate ? ends_of(slide, key, of_first, losses_of_first, labels.at(key),
+                                 all ? "reach all nodes" : "reach all nodes that are up")
+        : std::ranges::none_of(comparison.rows, [](const Row& row) { return row.standing.has_value(); })
+            ? "No row was compared with the reference"
+            : "No row is significantly worse than the reference";
     if (slide.has_rate && !slide.lines.front().name.empty())
       slide.below = "The headline is about " + slide.lines.front().name + ". ";
   }

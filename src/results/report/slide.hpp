@@ -52,7 +52,6 @@ struct Slide {
   std::optional<Break> breaking = {};
   std::string measures = "versions that commit";
   std::string scenario = {};       ///< "loss-30, 50 nodes"; empty: not shown
-  std::optional<Tick> bend = {};   ///< where the first line bends, and a text that says so
   std::vector<Panel> panels = {};  ///< at most four
   bool has_rate = true;            ///< else it has only panels
   std::string footnote = {};       ///< It says what was dropped, and by which faults.

@@ -43,8 +43,6 @@ constexpr std::string_view kStyle = R"(<style>
   circle { fill: var(--other); }
   .first .tail { stroke-width: 3; stroke-dasharray: 3 9; stroke-linecap: round; }
   .first circle.tail { fill: var(--ground); stroke: var(--line); stroke-dasharray: none; }
-  .bend { stroke: var(--text); stroke-width: 1.5; stroke-dasharray: 6 6; }
-  .strong text { fill: var(--text); font-weight: 650; }
   .break { fill: var(--line); opacity: 0.14; }
 </style>
 )";
@@ -238,15 +236,6 @@ std::string panel_of(const Slide& slide, std::size_t number) {
   return svg + (number < 2 ? ticks_of(slide, scale) : "");
 }
 
-std::string bend_mark(const Slide::Tick& bend, const Scale& scale) {
-  const double x = scale(bend.x);
-  const bool has_room = x > kLeft + 360;
-  return fmt::format(
-      "<path class=\"bend\" d=\"M{0:.1f} {1}V{2}M{0:.1f} {3}V{4}\"/>\n<g class=\"strong\">{5}</g>\n", x, kTop,
-      scale.of_rate(0), scale.longest() > 0 ? kLatencyTop : kBottom, kBottom,
-      text_at(has_room ? x - 14 : x + 14, scale.of_rate(0) - 16, has_room ? "end" : "start", bend.text));
-}
-
 /// Places each name beside the end of its line, so that names do not overlap.
 std::string names_of(const Slide& slide, const Scale& scale) {
   constexpr double kHeight = 28;
@@ -317,7 +306,6 @@ std::string to_svg(const Slide& slide) {
 
   svg += frame(slide, scale);
   if (slide.breaking) svg += break_of(*slide.breaking, scale);
-  if (slide.bend) svg += bend_mark(*slide.bend, scale);
   for (const Slide::Line& line : slide.lines) {
     const bool first = &line == &slide.lines.front();
     if (!line.points.empty()) svg += line_of(line, scale, first);

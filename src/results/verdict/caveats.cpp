@@ -1,7 +1,10 @@
 #include "results/verdict/caveats.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "base/text.hpp"
+#include "base/units.hpp"
 #include "scenario/groups.hpp"
 
 namespace hearsay::verdict {
@@ -14,12 +17,33 @@ bool lacks_members_and_data(const scenario::Programs& programs) {
 
 }  // namespace
 
-std::vector<std::string> caveats_of(const scenario::Scenario& scenario) {
+std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario) {
   std::vector<std::string> all = scenario.caveats;
   if (lacks_members_and_data(scenario.programs) && why_nothing_is_checked(scenario).empty())
     all.push_back(fmt::format(
         "Hearsay checked only crashes, hangs, {}and traffic. It did not check members or data",
         scenario.programs.server.value().invariants.empty() ? "" : "healthchecks or invariants, "));
+  return all;
+}
+
+std::vector<std::string> caveats_of(const scenario::Scenario& scenario) {
+  std::vector<std::string> all = caveats_of_nodes(scenario);
+  const scenario::Publish& publish = scenario.publish;
+  if (!publish.has_default_versions || publish.versions == 0) return all;
+  const Tick last_write = static_cast<Tick>(publish.versions) * publish.interval;
+  std::vector<std::string> late;
+  Tick end = 0;
+  for (const scenario::Fault& fault : scenario.faults) {
+    if (!fault.is_on_messages || fault.window.at <= last_write) continue;
+    late.push_back(quote(fault.name));
+    end = std::max(end, fault.window.at + (fault.window.length == kNever ? last_write : fault.window.length));
+  }
+  if (!late.empty())
+    all.push_back(
+        fmt::format("The {} default writes end at {}, before the start of {}. To write during the faults, "
+                    "set versions = {} in [publish]",
+                    publish.versions, format_duration(last_write), fmt::join(late, " and "),
+                    (end + publish.interval - 1) / publish.interval));
   return all;
 }
 

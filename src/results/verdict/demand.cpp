@@ -111,4 +111,19 @@ std::string explain(const Demand& demand, double wrong_fail, const scenario::Sce
          (is_in_doubt ? why_unsure(scenario, outcome) : how_to_decide(demand, wrong_fail, outcome));
 }
 
+bool may_be_decided(const Condition& condition, measure::Outcome outcome, double wrong_fail,
+                    std::uint64_t runs) {
+  const auto fits = [&] {
+    const std::uint64_t needed = runs_to_decide(demand(condition, outcome), wrong_fail, outcome.runs);
+    return needed > 0 && needed < runs + outcome.runs;  // The estimate is a multiple of the runs so far.
+  };
+  if (outcome.versions.empty() || runs <= outcome.runs) return false;
+  if (fits()) return true;
+  for (measure::VersionRecord& version : outcome.versions) {
+    version.end = measure::End::committed;
+    version.committed = version.published;
+  }
+  return fits();
+}
+
 }  // namespace hearsay::verdict

@@ -51,4 +51,9 @@ Verdict judge(const Demand& demand, double wrong_fail);
 std::string explain(const Demand& demand, double wrong_fail, const scenario::Scenario& scenario,
                     const measure::Outcome& outcome, Verdict verdict);
 
+/// Whether so many runs in all could decide it: if further runs are like these, or if all of their versions
+/// commit.
+bool may_be_decided(const Condition& condition, measure::Outcome outcome, double wrong_fail,
+                    std::uint64_t runs);
+
 }  // namespace hearsay::verdict

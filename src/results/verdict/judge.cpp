@@ -121,4 +121,20 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
   return judgement;
 }
 
+bool more_runs_may_decide(const Scenario& scenario, const Outcome& outcome, std::size_t rates,
+                          std::uint64_t runs) {
+  const Judgement judgement = judge(scenario, outcome, rates);
+  if (judgement.verdict != Verdict::inconclusive || !judgement.reasons.empty()) return false;
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
+    if (const Expectation& each = scenario.expectations[i];
+        each.severity == scenario::Severity::fail &&
+        judgement.expectations[i].verdict == Verdict::inconclusive &&
+        (!each.condition.is_rate() ||
+         !may_be_decided(each.condition,
+                         each.during.empty() ? outcome : part_during(each.during, scenario, outcome).outcome,
+                         kWrongFail / static_cast<double>(rates), runs)))
+      return false;
+  return true;
+}
+
 }  // namespace hearsay::verdict

@@ -68,6 +68,10 @@ std::size_t count_rates(const scenario::Scenario& scenario);
 /// the command judges in all.
 bool rates_decided(const scenario::Scenario& scenario, const measure::Outcome& outcome, std::size_t rates);
 
+/// Whether only undecided rates keep `outcome` from a verdict, and so many `runs` in all could decide them.
+bool more_runs_may_decide(const scenario::Scenario& scenario, const measure::Outcome& outcome,
+                          std::size_t rates, std::uint64_t runs);
+
 /// What one run shows for each expectation that is not on a rate. Call it for each run before runs are
 /// merged.
 std::vector<measure::Fact> facts_of(const scenario::Scenario& scenario, const measure::Outcome& run);
