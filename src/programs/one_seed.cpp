@@ -16,6 +16,7 @@
 #include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "base/units.hpp"
+#include "measure/loss.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/signature.hpp"
@@ -103,6 +104,7 @@ class BufferedRun final : private engine::Observer, private measure::EventSink {
 
   /// Tells the observer what happened.
   measure::Outcome report(engine::Observer& observer) {
+    found().measure(measure::kSentMessages).add(static_cast<std::int64_t>(outcome_.messages.sent));
     checks::hide_secrets_in_signatures(scenario_, found().findings);
     observer.ready({});
     for (const Version version : published_) observer.published(version);

@@ -61,13 +61,6 @@ bool is_known(const std::string& text, const verdict::Figures& before, const Key
          });
 }
 
-/// The seed of the first run in which the expectation fails. For a rate, the seed of the first run.
-std::uint64_t failing_seed(const report::Result& result, std::size_t expectation) {
-  const auto held = verdict::runs_that_hold(result.scenario, expectation, result.outcome);
-  if (!held) return result.outcome.seed;
-  return result.outcome.seed + static_cast<std::uint64_t>(std::ranges::find(*held, 0U) - held->begin());
-}
-
 }  // namespace
 
 Keys rules_of(const scenario::Scenario& scenario) {
@@ -121,6 +114,12 @@ bool set_retry_as_at_first(scenario::Scenario& scenario) {
   if (!has_initiator || scenario::keys_of(*scenario.written).contains("publish.retry")) return false;
   scenario.publish.retry = false;
   return true;
+}
+
+std::uint64_t failing_seed(const report::Result& result, std::size_t expectation) {
+  const auto held = verdict::runs_that_hold(result.scenario, expectation, result.outcome);
+  if (!held) return result.outcome.seed;
+  return result.outcome.seed + static_cast<std::uint64_t>(std::ranges::find(*held, 0U) - held->begin());
 }
 
 }  // namespace hearsay::questions

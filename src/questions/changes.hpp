@@ -37,4 +37,7 @@ std::vector<std::string> watch_traffic(scenario::Scenario& scenario);
 /// Returns false, and does nothing, if the scenario sets that key itself or has no initiator.
 bool set_retry_as_at_first(scenario::Scenario& scenario);
 
+/// The seed of the first run in which the expectation fails. For a rate, the seed of the first run.
+std::uint64_t failing_seed(const report::Result& result, std::size_t expectation);
+
 }  // namespace hearsay::questions

@@ -28,16 +28,19 @@ struct CheckTerms {
 struct Comparison {
   scenario::Scenario scenario;
   Keys keys;
-  std::uint32_t runs;
+  std::uint32_t runs;                          ///< The first ones.
   std::optional<baseline::Block> before = {};  ///< only what can be compared; nothing: there is none yet
   std::vector<std::string> told = {};
   std::vector<std::string> gaps = {};
   std::vector<std::string> set = {};  ///< settings that the comparison has added to the scenario
 
-  bool against = false;            ///< it is compared with an older program, not with a baseline
-  std::string older_command = {};  ///< with `against`, for a user's program: the older one, for the shell
+  bool against = false;  ///< it is compared with an older program, not with a baseline
+  std::optional<scenario::Scenario> older =
+      {};  ///< with `against`, for a user's program: the scenario with the older one
   /// With `against`, for a model: lets the other hearsay measure it. Returns nothing if interrupted.
   std::function<std::optional<baseline::Block>()> measure_older = {};
+  bool adds_runs =
+      false;  ///< A program gets more runs within the budget: for a baseline, or if it looks worse.
 };
 
 /// Gives each scenario its baseline. Throws InputError if the two cannot be compared. Notes all other
@@ -54,8 +57,8 @@ struct Checked {
 
 /// Measures each scenario, and judges what got worse. Returns one result for each. The probability of a false
 /// alarm is for all scenarios together.
-std::vector<Checked> check(runner::Runner& runner, std::vector<Comparison>& all, const CheckTerms& terms,
-                           runner::Listener& listener = runner::nobody());
+std::vector<Checked> check(runner::Runner& runner, const std::vector<Comparison>& all,
+                           const CheckTerms& terms, runner::Listener& listener = runner::nobody());
 
 struct NewBaseline {
   baseline::Block block;
@@ -63,9 +66,11 @@ struct NewBaseline {
   std::vector<std::string> notes;
 };
 
-/// Measures a scenario for a baseline. Returns nothing if interrupted. Throws what a run threw.
+/// Measures one of so many `scenarios` for a baseline. Returns nothing if interrupted. Throws what a run
+/// threw.
 std::optional<NewBaseline> measure_baseline(runner::Runner& runner, const Comparison& work,
                                             const CheckTerms& terms,
-                                            runner::Listener& listener = runner::nobody());
+                                            runner::Listener& listener = runner::nobody(),
+                                            std::size_t scenarios = 1);
 
 }  // namespace hearsay::questions

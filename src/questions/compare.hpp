@@ -2,11 +2,9 @@
 
 // Measures the rows of a comparison whose runs are expensive: those of programs, and of live nodes.
 //
-// All rows get the same seeds. After each number of runs in kLooks, the rows are judged, and the work stops
-// unless some row seems to differ and is still undecided. Each look gets an equal part of the allowed chance
-// of a false alarm, so stopping early cannot raise that chance.
+// All rows get the same seeds. After the first look, a row that needs more runs doubles them, and the
+// reference keeps up with it.
 
-#include <array>
 #include <cstdint>
 #include <exception>
 #include <functional>
@@ -19,17 +17,21 @@
 
 namespace hearsay::questions {
 
-/// Fewer runs than the first look has could show no significant difference.
-inline constexpr std::array<std::uint32_t, 3> kLooks = {24, 48, 96};
+inline constexpr std::size_t kLooks = 3;
 
-/// The budget of all rows together. If it does not reach the first look, each row gets one run.
+/// The runs of each row at the first look. A gate on programs begins with verdict::kFirstRuns.
+inline constexpr std::uint32_t kFirstLook = 24;
+
+/// The budget of all rows together. A gate on programs has that of verdict::affordable_runs.
 inline constexpr std::uint32_t kMostComparedRuns = 400;
 inline constexpr Duration kMostRealTime = 15 * kMinute;
 
 struct ComparePlan {
   std::size_t reference = 0;
   double error = verdict::kFalseAlarm;
-  /// Hears that `made` runs of each row were not enough, and that each row will get `next` in all.
+  bool has_gate = false;
+
+  /// Hears that `made` runs were not enough, and that the undecided rows will get up to `next` in all.
   std::function<void(std::uint32_t made, std::uint32_t next)> goes_on = {};
 };
 

@@ -41,14 +41,10 @@ verdict::Figures comparable_figures(const report::Row& one, const report::Row& o
   return before;
 }
 
-double count_tests(const verdict::Figures& before, const report::Row& other) {
-  return static_cast<double>(verdict::count_changes(before, other.result.scenario, other.result.outcome));
-}
-
 std::vector<verdict::Change> changes_between(const report::Row& one, const report::Row& other, double error) {
   const verdict::Figures before = comparable_figures(one, other);
   return changes_since(before, rules_of(one.result.scenario), other.result,
-                       error / count_tests(before, other));
+                       error / static_cast<double>(verdict::count_changes(before, other.result.outcome)));
 }
 
 /// The subject of the first change for the better: it would be worse in the other direction. Fewer
@@ -63,7 +59,9 @@ std::string better_in(const report::Row& one, const report::Row& other, double e
 
 /// The chance of a false alarm for one row at one look.
 double error_of_row(const report::Comparison& comparison, double error = verdict::kFalseAlarm) {
-  return error / static_cast<double>((comparison.rows.size() - 1) * comparison.looks);
+  return error /
+         static_cast<double>((comparison.rows.size() - 1) *
+                             (comparison.rows.front().result.outcome.programs ? 1 : comparison.looks));
 }
 
 report::Standing standing_of(const report::Row& row, const report::Row& reference, double error) {
@@ -125,33 +123,34 @@ void mark_winner(report::Comparison& comparison) {
 }
 
 Undecided find_undecided(const report::Comparison& comparison) {
-  constexpr double kHint = 0.01;  // A row seems to differ if one of its changes is significant at this level.
   const auto reference = std::ranges::find_if(comparison.rows, &report::Row::reference);
   Undecided open;
   for (const report::Row& row : comparison.rows) {
     if (!row.standing || row.standing->is == report::Standing::Is::worse) continue;
-    const double tests = count_tests(comparable_figures(*reference, row), row);
-    const double error = error_of_row(comparison) / tests;
-    const std::uint32_t made = row.result.outcome.runs;
-    std::uint64_t needed = made < verdict::least_runs(error) ? verdict::least_runs(error) : 0;
+    const measure::Outcome& outcome = row.result.outcome;
+    const std::uint32_t before = reference->result.outcome.runs;
+    const double error = error_of_row(comparison) / static_cast<double>(verdict::count_changes(
+                                                        comparable_figures(*reference, row), outcome));
+    if (outcome.runs < verdict::least_runs(error))
+      open.runs = std::max(open.runs, verdict::least_runs(error));
     for (const verdict::Change& change : row.standing->changes) {
       if (change.unsure && change.runs == 0)
-        open.obstacle = verdict::why_unsure(row.result.scenario, row.result.outcome);
-      if (change.unsure) needed = std::max(needed, change.runs);
+        open.obstacle = verdict::why_unsure(row.result.scenario, outcome);
+      if (change.unsure) open.runs = std::max(open.runs, change.runs);
     }
-    open.may_be_worse |= needed > 0 || !open.obstacle.empty();
-
-    // The logarithm of the significance grows in proportion to the number of runs.
-    const auto seems_to_differ = [&] {
-      return !worse_in(changes_between(*reference, row, kHint * tests)).empty() ||
-             !better_in(*reference, row, kHint * tests).empty();
-    };
-    if (needed == 0 && comparison.looks > 1 && row.standing->is == report::Standing::Is::alike &&
-        seems_to_differ())
-      needed = static_cast<std::uint64_t>(std::ceil(made * std::log(error) / std::log(kHint)));
-    open.runs = std::max(open.runs, needed);
+    open.visible_share =
+        std::max(open.visible_share, verdict::visible_share(outcome, before, before, outcome.runs, error));
   }
   return open;
+}
+
+bool needs_more_runs(const report::Comparison& comparison, const report::Row& row,
+                     const report::Row& reference) {
+  if (!row.standing || row.standing->is == report::Standing::Is::worse) return false;
+  if (std::ranges::any_of(row.standing->changes, &verdict::Change::is_suspect)) return true;
+  return !comparison.has_gate && row.standing->is == report::Standing::Is::alike &&
+         std::ranges::any_of(changes_between(row, reference, error_of_row(comparison)),
+                             &verdict::Change::is_suspect);
 }
 
 }  // namespace hearsay::questions

@@ -23,11 +23,15 @@ void mark_winner(report::Comparison& comparison);
 
 /// What the standings of a comparison leave open.
 struct Undecided {
-  bool may_be_worse = false;  ///< Some row is too doubtful to pass a gate.
-  std::uint64_t runs = 0;  ///< About so many runs would decide each row that seems to differ. 0: none does.
+  std::uint64_t runs = 0;     ///< About so many runs would decide each row that may be worse. 0: none may.
   std::string obstacle = {};  ///< Why no number of runs would decide some row.
+  double visible_share = 0;   ///< That of the row with the fewest runs.
 };
 
 Undecided find_undecided(const report::Comparison& comparison);
+
+/// Whether an undecided row looks worse. Without a gate, it may also look better.
+bool needs_more_runs(const report::Comparison& comparison, const report::Row& row,
+                     const report::Row& reference);
 
 }  // namespace hearsay::questions

@@ -136,6 +136,9 @@ class ScenarioReader {
     if (fields.read(keys.length, run.length) && !has_servers_)
       fields.refuse(*fields.find("length"), "is only for servers; other runs end with their last version");
     fields.read(keys.repeat, run.repeat);
+    if (fields.read(keys.first_runs, run.first_runs) && scenario_.programs.command.empty())
+      fields.refuse(*fields.find("first_runs"),
+                    "needs [nodes]: built-in nodes make all runs of a check at once");
     fields.read(keys.exact_seed, run.exact_seed);
     if (fields.read(keys.stretch, run.stretch) && !run.exact_seed)
       fields.refuse(*fields.find("stretch"),

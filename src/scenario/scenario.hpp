@@ -91,6 +91,7 @@ struct Run {
   std::optional<std::uint64_t> exact_seed = {};  ///< With this seed, each fault has the least of its times.
   std::optional<Duration> stretch = {};          ///< See stretch.hpp.
   std::shared_ptr<const Scenario> unstretched = {};  ///< It is null unless the seed has stretched the times.
+  std::optional<std::uint32_t> first_runs = {};      ///< `hearsay check` begins with so many runs.
 };
 
 /// When a fault is open: [at, at + length), again every `every`.

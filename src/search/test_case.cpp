@@ -64,6 +64,7 @@ TestCase TestCase::of(const scenario::Scenario& scenario) {
                                      {"network", "latency"},
                                      {"run", "length"},
                                      {"run", "repeat"},
+                                     {"run", "first_runs"},
                                      {"run", "exact_seed"},
                                      {"run", "stretch"},
                                      {"clients", "quiet"},

@@ -44,8 +44,8 @@ TEST(AddedRuns, AreTheRunsThatRepeatWouldMake) {
             runner::run_merged(local, rows_with_losses({"80%"}).front().scenario, 24).value().learned_digest);
 }
 
-TEST(AddedRuns, AreNotSpentIfTheBudgetCouldDecideNothing) {
-  EXPECT_EQ(last_row_of(std::vector<std::string>(17, "10%")).runs, 1U);
+TEST(AddedRuns, AreSharedAmongManyRows) {
+  EXPECT_EQ(last_row_of(std::vector<std::string>(17, "10%")).runs, 23U);
 }
 
 }  // namespace

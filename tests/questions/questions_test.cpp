@@ -132,9 +132,10 @@ TEST(AskingWhatGotWorse, RunsBothProgramsInTurnsAndGoesOnAfterAnError) {
     return outcome_with(scenario, scenario.programs.command == "./node" ? 20 : 0);
   });
   std::vector<Comparison> all;
-  for (const char* older : {"./older", "./broken", "./node"})
-    all.push_back(
-        {.scenario = lossy_program(), .keys = {}, .runs = 50, .against = true, .older_command = older});
+  for (const char* older : {"./older", "./broken", "./node"}) {
+    all.push_back({.scenario = lossy_program(), .keys = {}, .runs = 50, .against = true});
+    all.back().older.emplace(lossy_program()).programs.command = older;
+  }
   const std::vector<Checked> checked = check(runner, all, {});
   EXPECT_EQ(checked[0].check.value().verdict, verdict::Verdict::fail);
   EXPECT_THROW(std::rethrow_exception(checked[1].thrown), CannotRun);

@@ -83,7 +83,7 @@ members = { log = 'up (.+)', gone = 'down (.+)' })",
                                     .keys = rules_of(scenario),
                                     .runs = kRunsOfRelease,
                                     .against = true,
-                                    .older_command = "old"}};
+                                    .older = described({"nodes.command=old"})}};
     return check(runner, all, {}).at(0).check.value();
   }
 

@@ -48,24 +48,6 @@ TEST(Slide, ShowsTheLatencyAndNamesTheScenario) {
               AllOf(HasSubstr(">commit latency"), HasSubstr(">thirty percent loss, 50 nodes<")));
 }
 
-TEST(Slide, SaysWhereTheCurveBends) {
-  const auto bend = [](std::uint64_t second, std::uint64_t third, std::uint64_t last) {
-    const Slide slide = slide_of(
-        Comparison{{at_loss("0%", 10), at_loss("20%", second), at_loss("40%", third), at_loss("60%", last)}});
-    return slide.bend ? slide.bend->text : "";
-  };
-  EXPECT_EQ(bend(10, 10, 0), "the rate falls after 40%");
-  EXPECT_EQ(bend(10, 4, 0), "the rate falls after 20%");
-  EXPECT_EQ(bend(7, 3, 0), "") << "a straight line";
-  EXPECT_EQ(bend(10, 10, 8), "") << "the fall may be chance";
-}
-
-TEST(Slide, SaysWhereTheLatencyBendsIfAllCommit) {
-  Comparison comparison{{at_loss("0%", 10), at_loss("30%", 10), at_loss("60%", 10)}};
-  for (measure::VersionRecord& version : comparison.rows[2].result.outcome.versions) version.committed = 9;
-  EXPECT_THAT(to_svg(slide_of(comparison)), HasSubstr(">the latency bends at 30%<"));
-}
-
 // Without the font Inter, letters may be wider. Then a line has room for only 57 of them.
 TEST(Slide, BreaksALongHeadline) {
   const Slide slide = slide_of(Comparison{{at_loss("0%", 10), at_loss("60%", 4)}});

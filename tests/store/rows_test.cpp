@@ -25,7 +25,7 @@ auto parts(const measure::Taken& taken) {
 auto parts(const measure::VersionRecord& record) {
   const auto& [run, version, end, published, committed, required, holding, learnings, sent, last_learned,
                taken, refused, foreign, down, overtaken, write, coverage, earliest, latest, unsure, sure,
-               down_nodes] = record;
+               down_nodes, returned] = record;
   static_cast<void>(write);
   static_cast<void>(foreign);
   static_cast<void>(sure);
@@ -33,7 +33,7 @@ auto parts(const measure::VersionRecord& record) {
   std::vector<decltype(parts(taken[0]))> by_fault;
   for (const measure::Taken& each : taken) by_fault.push_back(parts(each));
   return std::tuple(run, version, end, published, committed, required, holding, learnings, sent, last_learned,
-                    by_fault, refused, down, overtaken, earliest, latest, unsure, coverage);
+                    by_fault, refused, down, overtaken, earliest, latest, unsure, coverage, returned);
 }
 
 auto parts(const measure::Messages& messages) {
@@ -45,11 +45,11 @@ auto parts(const measure::Messages& messages) {
 
 auto parts(const measure::Evidence& fault) {
   const auto& [name, kind, eligible, hit, added, on_nodes, off, opened, shared, expected_hits, chance,
-               independent, times, instants, units] = fault;
+               independent, times, instants, units, victims] = fault;
   const auto& [datagrams, packets, requests, responses] = units;
   EXPECT_EQ(added, 0U);
   return std::tuple(name, kind, eligible, hit, on_nodes, off, opened, shared, expected_hits, chance,
-                    independent, times, instants, datagrams, packets, requests, responses);
+                    independent, times, instants, datagrams, packets, requests, responses, victims);
 }
 
 /// As bits, since NaN equals nothing.
@@ -113,7 +113,8 @@ auto parts(const std::optional<measure::Programs>& programs) {
 void expect_same(const Measured& a, const Measured& b) {
   const auto& [world, seed, runs, added, nodes, duration, interrupted, unit, sequential, versions, foreign,
                meddled, near_windows, messages, phases, faults, recovery, served, programs, facts,
-               trace_digest, learned_digest, lag] = a.outcome;
+               trace_digest, learned_digest, lag, restarted] = a.outcome;
+  EXPECT_EQ(restarted.named.size(), b.outcome.restarted.named.size());
   EXPECT_TRUE(foreign.empty() && meddled == 0 && near_windows.sent == 0 && added == 0);
   EXPECT_EQ(std::tie(world, seed, runs, nodes, duration, interrupted, unit, sequential, trace_digest,
                      learned_digest),

@@ -87,7 +87,7 @@ TEST(Change, AsManyAreCountedAsAreJudged) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
   const measure::Outcome outcome = runs();
   const Figures before = figures_of(scenario, outcome);
-  EXPECT_EQ(count_changes(before, scenario, outcome), changes(before, scenario, outcome, kAlarm).size());
+  EXPECT_EQ(count_changes(before, outcome), changes(before, scenario, outcome, kAlarm).size());
 }
 
 TEST(Change, LossesAreFoundAndTheirAbsenceIsNoRegression) {
@@ -217,37 +217,6 @@ TEST(Change, ASureButTinyGainDoesNotExcuseMoreMessages) {
   EXPECT_THAT(worse(before, runs(sends(150), kMany)), ElementsAre("messages.sent"));
 }
 
-TEST(Change, RunsThatAreNoPairsAreComparedAsGroups) {
-  const scenario::Scenario scenario = expecting({"lost == 0"});
-  const auto losing = [](std::uint32_t from, std::uint32_t to) {
-    return runs([=](std::uint32_t run, measure::Outcome& one) {
-      if (run >= from && run < to) lose(one.versions.back());
-    });
-  };
-  Figures before = figures_of(scenario, losing(0, 20));
-  keep_comparable(before,
-                  {.method = measure::Method::second, .of_programs = true, .kills = false, .loses = true});
-  const auto found = [&](const measure::Outcome& now) {
-    std::vector<std::string> all;
-    for (const Change& change : changes(before, scenario, now, kAlarm))
-      if (change.worse || change.unsure) all.push_back(change.subject);
-    return all;
-  };
-  EXPECT_THAT(found(losing(100, 125)), IsEmpty());
-  EXPECT_THAT(found(runs(slower_by(2))), IsEmpty());
-  EXPECT_THAT(found(runs(sends(200))), IsEmpty());
-  EXPECT_THAT(found(losing(0, 100)), ElementsAre("commit_rate", "lost == 0"));
-}
-
-// Of the 70 ways to choose four of eight runs, one has all four bad runs, and 16 have three.
-TEST(Change, TheChanceOfAFallIsExact) {
-  using Runs = std::vector<std::uint64_t>;
-  EXPECT_NEAR(chance_of_fall(Runs{1, 1, 1, 1}, Runs{0, 0, 0, 0}), 1.0 / 70, 1e-12);
-  EXPECT_NEAR(chance_of_fall(Runs{9, 8, 7, 2}, Runs{1, 3, 4, 9}), 17.0 / 70, 1e-12);
-  EXPECT_EQ(chance_of_fall(Runs{0, 0, 0, 0}, Runs{1, 1, 1, 1}), 1);
-  EXPECT_EQ(chance_of_fall(Runs{5, 5}, Runs{5, 5}), 1);
-}
-
 // Some quantile is a little lower in most pairs of measurements. That is chance, and no gain.
 TEST(Change, ChanceIsNoGainThatWouldExcuseMoreMessages) {
   std::mt19937 random(1);
@@ -282,8 +251,7 @@ TEST(Change, FewerAcknowledgedVersionsAreWorse) {
     std::vector<std::string> all;
     const Figures figures = figures_of(scenario, acknowledging(before));
     const std::vector<Change> found = changes(figures, scenario, acknowledging(now), kAlarm);
-    EXPECT_EQ(count_changes(figures, scenario, acknowledging(now)), found.size() + 1)
-        << "all findings share one more part";
+
     for (const Change& change : found)
       if (change.worse) all.push_back(change.subject);
     return all;

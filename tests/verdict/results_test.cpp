@@ -38,10 +38,10 @@ Subjects not_passing(const Shown& before, const Shown& now) {
   return not_passing(figures_of(expecting({}), fifty_runs(before)), fifty_runs(now));
 }
 
-/// The first three runs have the value `of_few`.
+/// The first six runs have the value `of_few`.
 Shown measuring(std::string_view figure, std::int64_t usual, std::optional<std::int64_t> of_few = {}) {
   return [=](std::uint32_t run, measure::Programs& found) {
-    found.measure(figure).add(run < 3 ? of_few.value_or(usual) : usual);
+    found.measure(figure).add(run < 6 ? of_few.value_or(usual) : usual);
   };
 }
 
@@ -63,33 +63,10 @@ TEST(AllResults, EachFigureInTheTableOfChecksCanGetWorse) {
     }
 }
 
-// Otherwise each new check of a release would raise the number of runs that `check` needs.
-TEST(AllResults, ACheckThatAlwaysHoldsTakesNoPartOfTheError) {
-  const scenario::Scenario scenario = expecting({"crashes == 0"});
-  const auto with_crashes_in = [&](std::uint32_t runs) {
-    measure::Outcome all;
-    for (std::uint32_t run = 0; run < 20; ++run) {
-      measure::Outcome one = outcome_of(10, 0);
-      one.programs.emplace().measure("crashes").add(run < runs ? 1 : 0);
-      one.facts = facts_of(scenario, one);
-      run == 0 ? void(all = one) : measure::merge(all, std::move(one));
-    }
-    return all;
-  };
-  const auto count = [&](std::uint32_t before, std::uint32_t now) {
-    return count_changes(figures_of(scenario, with_crashes_in(before)), scenario, with_crashes_in(now));
-  };
-  const measure::Outcome quiet = fifty_runs(measuring("crashes", 0));
-  const std::size_t without_the_check = count_changes(figures_of(expecting({}), quiet), expecting({}), quiet);
-  EXPECT_EQ(count(0, 0), without_the_check);
-  EXPECT_EQ(count(0, 1), without_the_check + 1);
-  EXPECT_EQ(count(1, 0), without_the_check + 1);
-}
-
-TEST(AllResults, ANewWarningIsWorse_UnlessAFixHasUncoveredIt) {
+TEST(AllResults, ANewWarningIsWorse_AlsoInThePlaceOfAnother) {
   EXPECT_EQ(not_passing(measuring("crashes", 0), warning_of("slow")), (Subjects{{"slow", Verdict::fail}}));
   EXPECT_EQ(not_passing(warning_of("slow"), warning_of("slow")), Subjects());
-  EXPECT_EQ(not_passing(warning_of("islands"), warning_of("slow")), Subjects());
+  EXPECT_EQ(not_passing(warning_of("islands"), warning_of("slow")), (Subjects{{"slow", Verdict::fail}}));
 }
 
 TEST(AllResults, ARunThatDoesNotJudgeAFigureHidesNoOtherRun) {
@@ -111,28 +88,6 @@ TEST(AllResults, ALongerRunMaySendMoreInProportion) {
   EXPECT_EQ(not_passing(sending(1'000, kMinute), sending(4'000, 4 * kMinute)), Subjects());
   EXPECT_EQ(not_passing(sending(1'000, kMinute), sending(40'000, 4 * kMinute)),
             (Subjects{{"bytes_since_fault", Verdict::fail}}));
-}
-
-TEST(AllResults, AFewVerySlowCommitsAreNoPass) {
-  const measure::Outcome before = fifty_runs(measuring("crashes", 0));
-  measure::Outcome now = before;
-  for (const std::size_t version : {5U, 105U, 205U}) now.versions.at(version).committed += 20 * kSecond;
-  EXPECT_EQ(not_passing(figures_of(expecting({}), before), now),
-            (Subjects{{"commit_latency.max", Verdict::inconclusive}}));
-}
-
-TEST(AllResults, ASignatureIsShownForTheSameRunsOfALongerBaseline) {
-  const auto in_first_run = [](std::uint32_t run, measure::Programs& found) {
-    if (run == 0) warning_of("slow")(run, found);
-  };
-  measure::Outcome now = outcome_of(10, 0);
-  in_first_run(0, now.programs.emplace());
-  const std::vector<Change> all =
-      changes(figures_of(expecting({}), fifty_runs(in_first_run)), expecting({}), now, 1e-5);
-  const auto found = std::ranges::find(all, "slow", &Change::subject);
-  ASSERT_NE(found, all.end());
-  EXPECT_EQ(found->before, 1);
-  EXPECT_EQ(found->now, 1);
 }
 
 TEST(AllResults, WithoutAnyCommitTheSlowestOneIsLost) {

@@ -3,3 +3,7 @@ add_executable(hearsay-study ${HEARSAY_HOT_OBJECTS} ${sources})
 target_compile_definitions(hearsay-study PRIVATE HEARSAY_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 target_link_libraries(hearsay-study PRIVATE hearsay_options hearsay_cli fmt::fmt CLI11::CLI11)
 optimise(hearsay-study -O1)
+
+add_executable(beacon beacon/beacon.cpp)
+target_link_libraries(beacon PRIVATE hearsay_options)
+target_link_options(beacon PRIVATE -static-libstdc++ -static-libgcc) # It starts thousands of times.

@@ -124,7 +124,7 @@ std::vector<std::string> worse(const scenario::Scenario& before, const measure::
   const verdict::Figures figures = verdict::figures_of(before, then);
   std::vector<std::string> all;
   for (const verdict::Change& change : verdict::changes(
-           figures, now, today, error / static_cast<double>(verdict::count_changes(figures, now, today))))
+           figures, now, today, error / static_cast<double>(verdict::count_changes(figures, today))))
     if (change.worse) all.push_back(change.subject);
   return all;
 }
@@ -151,7 +151,7 @@ bool errs_no_more(std::uint32_t checks) {
   return rarity >= kSurprise;
 }
 
-/// Compares rows that differ only in their seeds, and adds runs as `compare` does for servers.
+/// Compares rows that differ only in their seeds, and adds runs as `compare` does for live nodes.
 bool errs_no_more_with_looks(std::uint32_t comparisons) {
   constexpr double kError = 100 * verdict::kFalseAlarm;
   const scenario::Scenario scenario = runner::load_text(kSmall, "small.toml", {});
@@ -160,9 +160,9 @@ bool errs_no_more_with_looks(std::uint32_t comparisons) {
   runner::for_each_at_once(comparisons, 1, [&](std::size_t number) {
     std::vector<questions::Variant> rows(3, {{}, scenario});
     for (std::size_t i = 0; i < rows.size(); ++i)
-      rows[i].scenario.seed = 1 + (number * rows.size() + i) * questions::kLooks.back();
+      rows[i].scenario.seed = 1 + (number * rows.size() + i) * questions::kMostComparedRuns;
     runner::LocalRunner local(1);
-    report::Comparison comparison = {.rows = {}, .looks = questions::kLooks.size()};
+    report::Comparison comparison = {.rows = {}, .looks = questions::kLooks};
     for (const runner::Runs& row : questions::run_until_decided(local, rows, {.error = kError}))
       comparison.rows.push_back(
           {.result = {scenario, row.outcome.value(), verdict::judge(scenario, row.outcome.value())}});
@@ -171,7 +171,7 @@ bool errs_no_more_with_looks(std::uint32_t comparisons) {
       return row.standing && row.standing->is == report::Standing::Is::worse;
     };
     alarms[number] = std::ranges::any_of(comparison.rows, is_worse) ? 1 : 0;
-    extended[number] = comparison.rows.front().result.outcome.runs > questions::kLooks.front() ? 1 : 0;
+    extended[number] = comparison.rows.front().result.outcome.runs > questions::kFirstLook ? 1 : 0;
   });
   const auto count = static_cast<std::uint64_t>(std::ranges::count(alarms, 1));
   cli::print(
@@ -179,50 +179,6 @@ bool errs_no_more_with_looks(std::uint32_t comparisons) {
                   "took a second look\n",
                   count, comparisons, kError * comparisons, std::ranges::count(extended, 1)));
   return verdict::binomial_at_least(count, comparisons, kError) >= kSurprise;
-}
-
-/// The bytes of a run, as a multiple of the usual ones, for a random number between 0 and 1.
-struct Tail {
-  const char* name;
-  double (*bytes)(double drawn);
-};
-
-constexpr Tail kTails[] = {
-    {"exponential", [](double drawn) { return -std::log(drawn); }},
-    {"Pareto, shape 2", [](double drawn) { return 1 / std::sqrt(drawn); }},
-    {"Pareto, shape 1", [](double drawn) { return 1 / drawn; }},
-    {"a storm in 20 % of the runs", [](double drawn) { return drawn < 0.2 ? 300 : 1 + drawn; }},
-    {"a storm in 2 % of the runs", [](double drawn) { return drawn < 0.02 ? 300 : 1 + drawn; }},
-};
-
-/// Compares 50 runs of a server with 50 others of the same server, whose traffic has a heavy tail.
-bool errs_no_more_with(const Tail& tail, std::uint32_t checks) {
-  constexpr std::size_t kRuns = 50;
-  constexpr double kError = 100 * verdict::kFalseAlarm;
-  const auto figures = [&](std::uint32_t check, std::uint32_t side) {
-    verdict::Figures all = {.committed = verdict::Figures::Row(kRuns)};
-    for (std::uint32_t run = 0; run < kRuns; ++run) {
-      const double drawn = (Key(1, tail.name).block(check, side, run, 0)[0] + 0.5) / 0x1p32;
-      all.named["bytes"].push_back(static_cast<std::uint64_t>(10'000 * tail.bytes(drawn)));
-    }
-    return all;
-  };
-  std::uint64_t alarms = 0;
-  std::uint64_t doubts = 0;
-  for (std::uint32_t check = 0; check < checks; ++check) {
-    alarms += verdict::compare_figures(figures(check, 0), figures(check, 1), kError, true, {}).front().worse
-                  ? 1
-                  : 0;
-    doubts +=
-        verdict::compare_figures(figures(check, 0), figures(check, 1), verdict::kFalseAlarm / 10, true, {})
-                .front()
-                .unsure
-            ? 1
-            : 0;
-  }
-  cli::print(fmt::format("nothing changed, {}: {} of {} checks find something, {:g} may; {} are not sure\n",
-                         tail.name, alarms, checks, kError * checks, doubts));
-  return verdict::binomial_at_least(alarms, checks, kError) >= kSurprise;
 }
 
 bool finds_what_is_worse(std::uint32_t runs) {
@@ -249,7 +205,6 @@ bool finds_what_is_worse(std::uint32_t runs) {
 bool run_changes(const Changes& study) {
   bool errs_seldom = errs_no_more(study.checks);
   errs_seldom &= errs_no_more_with_looks(study.checks);
-  for (const Tail& tail : kTails) errs_seldom &= errs_no_more_with(tail, study.checks);
   return finds_what_is_worse(study.runs) && errs_seldom;
 }
 

@@ -10,6 +10,7 @@
 #include "runner/at_once.hpp"
 #include "tools/study/agreement.hpp"
 #include "tools/study/changes.hpp"
+#include "tools/study/programs.hpp"
 #include "tools/study/protocols.hpp"
 #include "tools/study/searches.hpp"
 #include "tools/study/serf.hpp"
@@ -52,6 +53,18 @@ void add_changes(CLI::App& app, hearsay::study::Changes& study, int& exit_code) 
   word->callback([&] { exit_code = run_changes(study) ? 0 : kDisagreed; });
 }
 
+void add_resampling(CLI::App& app, hearsay::study::Resampling& study) {
+  CLI::App* word =
+      app.add_subcommand("programs", "How often a check of programs errs, by resampling recorded runs");
+  word->add_option("stores", study.stores,
+                   "Sweeps of servers. The first row is the old program, and the others are worse")
+      ->required();
+  word->add_option("--checks", study.checks, "Checks of each program that did not change")
+      ->check(CLI::Range(10, 10'000'000))
+      ->capture_default_str();
+  word->callback([&] { run_resampling(study); });
+}
+
 void add_searches(CLI::App& app, hearsay::study::Searches& study, int& exit_code) {
   CLI::App* word =
       app.add_subcommand("limit", "How often the interval of a search has the breaking point in it");
@@ -92,6 +105,8 @@ int run(int argc, char** argv) {
   add_verdicts(app, verdicts, exit_code);
   hearsay::study::Changes changes;
   add_changes(app, changes, exit_code);
+  hearsay::study::Resampling resampling;
+  add_resampling(app, resampling);
   hearsay::study::Searches searches;
   add_searches(app, searches, exit_code);
   std::vector<hearsay::NodeId> clusters = {1'000, 100'000};

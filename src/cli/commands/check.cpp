@@ -28,11 +28,13 @@
 #include "cli/output/output.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/other_hearsay.hpp"
+#include "programs/checks/judge.hpp"
 #include "questions/check.hpp"
 #include "results/baseline/baseline.hpp"
 #include "results/report/layout.hpp"
 #include "results/report/notes_text.hpp"
 #include "results/report/test_suite.hpp"
+#include "results/verdict/sequential.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/worlds.hpp"
@@ -47,7 +49,6 @@ using questions::Comparison;
 using scenario::Scenario;
 
 constexpr std::uint32_t kRunsOfACheck = 1'000;
-constexpr std::uint32_t kRunsInRealTime = 50;
 
 /// Keys that are not stored: other parts of a block have them, or they do not affect results.
 const std::set<std::string> kNoKeys = {
@@ -65,14 +66,15 @@ struct CheckOptions : questions::CheckTerms, SuiteOptions {
 };
 
 /// The command that repeats the check.
-std::string command_of(const CheckOptions& options) {
+std::string command_of(const CheckOptions& options, std::uint64_t runs = 0) {
   std::string command = program_name() + " check";
   for (const std::string& path : options.paths) command += " " + shell_file(path);
   if (options.is_recursive) command += " --recursive";
   if (!options.baseline.empty()) command += " --baseline " + shell_file(options.baseline);
   if (!options.against.empty()) command += " --against " + shell_word(options.against);
   command += options.overrides.options();
-  return command + (options.repeat ? fmt::format(" --repeat {}", *options.repeat) : "");
+  if (runs == 0) runs = options.repeat.value_or(0);
+  return command + (runs > 0 ? fmt::format(" --repeat {}", runs) : "");
 }
 
 /// A baseline finds scenarios by name. So those that share a name get their folder before it, as seen from
@@ -110,8 +112,10 @@ std::vector<Comparison> work_of(const std::vector<std::string>& paths, const Ove
           {{scenario.file},
            fmt::format("has the same name as {}: {}; rename one, since a baseline finds scenarios by name",
                        first->second, quote(scenario.name))});
-    all.push_back({std::move(scenario), std::move(keys),
-                   options.repeat.value_or(simulated ? kRunsOfACheck : kRunsInRealTime)});
+    const std::uint32_t runs =
+        simulated ? kRunsOfACheck : scenario.run.first_runs.value_or(verdict::kFirstRuns);
+    all.push_back({std::move(scenario), std::move(keys), options.repeat.value_or(runs)});
+    all.back().adds_runs = !options.repeat && !all.back().scenario.programs.command.empty();
     all.back().set = questions::watch_traffic(all.back().scenario);
   }
   if (!problems.empty()) throw InputError(std::move(problems));
@@ -138,7 +142,39 @@ std::string command_to_show(const Comparison& work, const CheckOptions& options)
   return program_name() + " run " + shell_file(work.scenario.file) + alone.options(true) + " --repeat 1";
 }
 
-int judge(std::vector<Comparison>& all, const CheckOptions& options) {
+/// Returns the command that decides an inconclusive check, and the one that accepts a worse result. The new
+/// baseline must have each seed that failed, or that failure would be new again.
+std::string steps_to_settle(const report::Checks& checks, const report::Conclusion& conclusion,
+                            const CheckOptions& options) {
+  std::uint64_t advised = 0;
+  std::uint64_t to_accept = 0;
+  bool needs_baseline = false;
+  bool looks_worse = false;
+  for (const report::Check& check : checks.all) {
+    advised = std::max(advised, check.advised_runs);
+    needs_baseline |= check.advised_runs > 0 && check.needs_larger_baseline;
+    looks_worse |= report::most_telling(check.changes) != nullptr;
+    for (const measure::Finding& failure :
+         checks::judge(check.result.scenario, check.result.outcome).failures())
+      if (failure.run >= verdict::kFirstRuns && !options.repeat)
+        to_accept = std::max<std::uint64_t>({to_accept, check.result.outcome.runs, verdict::kMostRuns});
+  }
+  const report::TextStyle style = options.outputs.style();
+  std::string text;
+  if (advised > 0 && conclusion.verdict != verdict::Verdict::fail) {
+    text = report::next_step("Decide", command_of(options, advised) + (needs_baseline ? " --update" : ""),
+                             style);
+    if (needs_baseline)
+      text += report::remark_on_step(
+          "Run it with the code and the settings from before the change. Then check again without --repeat.",
+          style);
+  }
+  if (looks_worse && options.against.empty())
+    text += report::next_step("Accept", command_of(options, to_accept) + " --update", style);
+  return text;
+}
+
+int judge(const std::vector<Comparison>& all, const CheckOptions& options) {
   const runner::Stopwatch stopwatch;
   runner::LocalRunner local(options.jobs, progress_line(options.quiet));
   std::vector<questions::Checked> checked =
@@ -163,8 +199,8 @@ int judge(std::vector<Comparison>& all, const CheckOptions& options) {
   std::string told = report::to_text(checks, {conclusion, style});
   if (exit_code != kPass && exit_code != kInterrupted)
     told += report::next_step("Reproduce", command_of(options), style);
-  if (exit_code == kFailed && options.against.empty())
-    told += report::next_step("Accept", command_of(options) + " --update", style);
+  if (exit_code == kFailed || exit_code == kInconclusive)
+    told += steps_to_settle(checks, conclusion, options);
   options.outputs.say(told + report::text_of_end(conclusion, stopwatch.passed(), style));
   return worse(exit_code, options.outputs.write(report::check_formats(), checks, conclusion));
 }
@@ -175,7 +211,8 @@ int update(const std::vector<Comparison>& all, const CheckOptions& options) {
   int exit_code = kPass;
   for (const Comparison& work : all) {
     try {
-      auto measured = questions::measure_baseline(local, work, options, progress_line(options.quiet));
+      auto measured =
+          questions::measure_baseline(local, work, options, progress_line(options.quiet), all.size());
       if (!measured) break;
       for (const std::string& why : measured->unsound) {
         complain(fmt::format("{}: this result cannot be a baseline: {}\n", work.scenario.file, why));
@@ -221,7 +258,8 @@ std::vector<Comparison> work_against(std::vector<Comparison> all, const CheckOpt
   for (Comparison& work : all) {
     work.against = true;
     if (!work.scenario.programs.command.empty())
-      work.older_command = checked_command(options.against, work.scenario.programs.folder);
+      work.older.emplace(work.scenario).programs.command =
+          checked_command(options.against, work.scenario.programs.folder);
     else
       work.measure_older = [&options, scenario = work.scenario, runs = work.runs] {
         return measure_with(options.against, scenario, options.overrides, runs, options.jobs);
@@ -261,9 +299,12 @@ void tell_heading_of_check(const std::vector<Comparison>& all, const CheckOption
         fmt::format("{} scenarios against {}{}{}", all.size(), options.baseline, both, options.against));
   }
   for (const Comparison& work : all)
-    options.outputs.say_line(fmt::format("{}, {}, {} {}", report::heading_of(work.scenario),
-                                         shown_count(work.runs, "run"), options.update ? "into" : "against",
-                                         work.against ? options.against : options.baseline));
+    options.outputs.say_line(
+        fmt::format("{}, {}, {} {}", report::heading_of(work.scenario),
+                    !work.adds_runs  ? shown_count(work.runs, "run")
+                    : options.update ? fmt::format("{} to {} runs", verdict::kFirstRuns, verdict::kMostRuns)
+                                     : fmt::format("{} or more runs", work.runs),
+                    options.update ? "into" : "against", work.against ? options.against : options.baseline));
 }
 
 int check(const CheckOptions& options) {
@@ -333,9 +374,9 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
   options->overrides.add_simulated_to(command);
   options->overrides.add_loss_to(command);
   add_repeat(command, options->repeat,
-             fmt::format("Run each scenario N times, with seed, seed + 1, …; default: {}, or {} for programs "
-                         "and live nodes; never more often than in the baseline",
-                         kRunsOfACheck, kRunsInRealTime));
+             fmt::format("Run each scenario N times, with seed, seed + 1, …, but never more often than in "
+                         "the baseline; default: {}, {} for live nodes, and up to {} for programs",
+                         kRunsOfACheck, verdict::kFirstRuns, verdict::kMostRuns));
   add_jobs(command, options->jobs);
   command.add_flag("--dry-run", options->dry_run, "Validate everything and start nothing");
   command.add_flag("--quiet", options->quiet, "Do not show progress");

@@ -21,6 +21,7 @@
 #include "questions/changes.hpp"
 #include "questions/compare.hpp"
 #include "results/report/comparison.hpp"
+#include "results/verdict/sequential.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
@@ -92,12 +93,12 @@ std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std
   runner::LocalRunner local(options.jobs, listener);
   const auto goes_on = [&](std::uint32_t made, std::uint32_t next) {
     if (!options.quiet)
-      options.rows.outputs.say_line(
-          fmt::format("undecided after {} runs of each row; going on to {}", made, next));
+      options.rows.outputs.say_line(fmt::format("undecided after {} runs; going on to {}", made, next));
   };
   if (adds_runs(variants, options))
-    return questions::run_until_decided(local, variants, {.reference = reference, .goes_on = goes_on},
-                                        listener);
+    return questions::run_until_decided(
+        local, variants, {.reference = reference, .has_gate = options.rows.gate, .goes_on = goes_on},
+        listener);
 
   const std::uint32_t runs =
       options.repeat ? *options.repeat
@@ -126,7 +127,7 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
 
   report::Comparison comparison = {.rows = {},
                                    .by_scenario = by_scenario(variants),
-                                   .looks = adds_runs(variants, options) ? questions::kLooks.size() : 1};
+                                   .looks = adds_runs(variants, options) ? questions::kLooks : 1};
   std::optional<std::size_t> reference_row;
   int exit_code = kPass;
   for (std::size_t i = 0; i < variants.size(); ++i) {
@@ -153,19 +154,22 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
     }
   }
   if (runner::interrupted()) exit_code = kInterrupted;
-  if (adds_runs(variants, options) && exit_code == kPass && !comparison.rows.empty() &&
-      comparison.rows.front().result.outcome.runs < questions::kLooks.front())
-    options.rows.outputs.say_line("the budget does not allow enough runs to compare all these rows");
+
   return worse(exit_code,
                show_comparison(std::move(comparison), reference_row, options.rows, stopwatch.passed()));
 }
 
 /// Says how much work the command may do.
 void announce_work(const std::vector<Variant>& variants, const CompareOptions& options) {
+  if (adds_runs(variants, options) && options.rows.gate &&
+      !variants.front().scenario.programs.command.empty())
+    return options.rows.outputs.say_line(
+        fmt::format("adding runs while a row looks worse: in virtual time {} to {} of each row",
+                    verdict::kFirstRuns, verdict::kMostRuns));
   if (adds_runs(variants, options))
     return options.rows.outputs.say_line(fmt::format(
-        "adding runs until the rows are decided: {} to {} of each row, within a budget of {} runs{}",
-        questions::kLooks.front(), questions::kLooks.back(), questions::kMostComparedRuns,
+        "adding runs until the rows are decided: up to {} of each row, within a budget of {} runs{}",
+        questions::kFirstLook << (questions::kLooks - 1), questions::kMostComparedRuns,
         variants.front().scenario.programs.server
             ? ""
             : fmt::format(", and of {} for runs in real time", format_duration(questions::kMostRealTime))));

@@ -108,7 +108,7 @@ int show_comparison(report::Comparison comparison, std::optional<std::size_t> re
       open.runs == 0
           ? open.obstacle
           : fmt::format("too few runs to tell better from worse: give --repeat {} or more", open.runs);
-  comparison.may_be_worse = open.may_be_worse;
+  comparison.visible_share = open.visible_share;
   comparison.has_gate = options.gate;
   const report::Conclusion conclusion = report::conclude(comparison);
   const report::TextStyle style = options.outputs.style();

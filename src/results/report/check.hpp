@@ -21,6 +21,9 @@ struct Check {
   std::vector<std::string> reasons = {};  ///< why the verdict is at best inconclusive
   std::string show = {};                  ///< the command that shows a run, without its seed
   std::vector<std::string> gaps = {};     ///< what was not compared
+  std::uint64_t advised_runs = 0;         ///< So many would decide it. 0: there is no such advice.
+  bool needs_larger_baseline = false;
+  double visible_share = 0;  ///< See verdict::visible_share.
 };
 
 /// The results of all scenarios of a command.

@@ -28,8 +28,7 @@ using verdict::Verdict;
 
 constexpr std::string_view kLegend =
     "A change is a regression if it is statistically significant (one false alarm in 10,000 commands), and "
-    "larger than allowed. A gain in commits or latency justifies up to three times the traffic. A mean or a "
-    "tail that is three times worse never passes.";
+    "larger than allowed. A gain in commits or latency justifies up to three times the traffic.";
 
 /// The names of a metric that no check measures.
 struct MetricName {
@@ -54,7 +53,7 @@ std::string plain_name(const Change& change) {
   if (figure == nullptr || change.of == Change::Of::finding) return name(change);
   if (figure->counts_findings())
     return change.of == Change::Of::count ? change.subject + " per run" : name(change);
-  return fmt::format("{} ({})", figure->plain, figure->name);
+  return fmt::format("{} ({}){}", figure->plain, figure->name, change.is_of_worst_run ? ", worst run" : "");
 }
 
 /// "-0.77 pt" or "+66%". It is empty if the two values have no such difference.
@@ -107,9 +106,9 @@ std::string remark_on(const Change& change, const TextStyle& style) {
 std::vector<Change> shown_changes(const Check& check, const TextStyle& style) {
   std::vector<Change> all = check.changes;
   std::erase_if(all, [&](const Change& each) {
-    const bool is_same =
-        !each.worse && !each.unsure &&
-        (each.is_of_more_runs || shown_value(each, each.before) == shown_value(each, each.now));
+    const bool is_same = !each.worse && !each.unsure &&
+                         (each.is_of_more_runs || check.result.outcome.programs ||
+                          shown_value(each, each.before) == shown_value(each, each.now));
     return each.of == Change::Of::signature || (is_same && !style.has_details);
   });
   return all;
@@ -150,7 +149,8 @@ std::vector<std::string> remarks_on_table(const Check& check, const TextStyle& s
   const measure::Summary summary = measure::summarize(check.result.outcome);
   if (summary.never_entered > 0)
     all.push_back(fmt::format("{} of {} versions reached no node", summary.never_entered, summary.published));
-  if (std::ranges::any_of(shown_changes(check, style), &Change::is_of_more_runs))
+  if (!check.result.outcome.programs &&
+      std::ranges::any_of(shown_changes(check, style), &Change::is_of_more_runs))
     all.emplace_back(
         "the baseline's latency percentiles come from all of its runs; the verdict compares the same seeds");
 
@@ -229,7 +229,7 @@ std::string change_text(const Change& change) {
   if (change.of == Change::Of::signature)
     return fmt::format("a new failure in {}: {}", shown_count(static_cast<std::uint64_t>(change.now), "run"),
                        change.subject);
-  return fmt::format("{}: {} before, {} now", name(change), shown_value(change, change.before),
+  return fmt::format("{}: {} before, {} now", plain_name(change), shown_value(change, change.before),
                      shown_value(change, change.now));
 }
 

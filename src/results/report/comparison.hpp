@@ -48,12 +48,12 @@ struct Comparison {
   std::vector<Row> rows;
   bool by_scenario = false;           ///< the rows come from several files
   std::vector<Missing> missing = {};  ///< rows that could not be measured
-  /// How often the command might have judged the rows and stopped. These looks share the chance of a false
-  /// alarm.
+  /// How often the command might have judged the rows and stopped. For built-in nodes, these looks share the
+  /// chance of a false alarm.
   std::size_t looks = 1;
-  std::string advice = {};    ///< What would decide the undecided rows. It is empty if there is no need.
-  bool may_be_worse = false;  ///< Some row is too doubtful to pass a gate.
+  std::string advice = {};  ///< What would decide the rows that may be worse. It is empty if none may.
   bool has_gate = false;
+  double visible_share = 0;  ///< See verdict::visible_share.
 };
 
 Conclusion conclude(const Comparison& comparison);

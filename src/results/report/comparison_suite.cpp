@@ -35,7 +35,7 @@ bool fails_the_gate(const verdict::Judged& judged) {
 TestSuite suite_of_row(const Row& row, const Comparison& comparison) {
   Result result = row.result;
   result.judgement.verdict = verdict_on(row);
-  if (comparison.has_gate && comparison.may_be_worse && row.standing &&
+  if (comparison.has_gate && !comparison.advice.empty() && row.standing &&
       row.standing->is == Standing::Is::alike) {
     result.judgement.verdict = std::min(result.judgement.verdict, verdict::Verdict::inconclusive);
     result.judgement.reasons.push_back(comparison.advice);

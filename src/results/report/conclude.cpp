@@ -4,6 +4,7 @@
 
 #include <fmt/ranges.h>
 #include <algorithm>
+#include <cmath>
 
 #include "programs/checks/after_load.hpp"
 #include "programs/checks/kinds.hpp"
@@ -72,6 +73,15 @@ void add_changes(const std::vector<verdict::Change>& changes, std::string_view o
                    .has_case = worst->worse});
 }
 
+/// Says how much a pass could see.
+void add_reach_of_pass(double visible_share, Conclusion& conclusion) {
+  if (conclusion.verdict == Verdict::pass && visible_share > 0)
+    conclusion.notes.push_back(
+        {Level::not_checked,
+         fmt::format("a pass can miss a change that makes under {}% of the runs clearly worse",
+                     std::ceil(100 * visible_share))});
+}
+
 /// Only a change fails a check, so an expectation that fails is a warning.
 Notes notes_of_check(const Check& check) {
   Notes notes;
@@ -136,7 +146,11 @@ Conclusion conclude(const Checks& checks) {
   Concluding all;
   for (const Check& check : checks.all)
     all.add(check.result.scenario.name, check.result, check.verdict, notes_of_check(check));
-  return all.finish(checks.missing, counts_in_words(checks));
+  Conclusion conclusion = all.finish(checks.missing, counts_in_words(checks));
+  if (!checks.all.empty())
+    add_reach_of_pass(std::ranges::max_element(checks.all, {}, &Check::visible_share)->visible_share,
+                      conclusion);
+  return conclusion;
 }
 
 Conclusion conclude(const Comparison& comparison) {
@@ -147,14 +161,14 @@ Conclusion conclude(const Comparison& comparison) {
             verdict_on(row), notes_of_row(row, comparison.has_gate));
     unchecked.add(row.result.scenario);
   }
-  Notes whole = {{comparison.has_gate && comparison.may_be_worse ? Level::inconclusive : Level::not_checked,
-                  comparison.advice},
+  Notes whole = {{comparison.has_gate ? Level::inconclusive : Level::not_checked, comparison.advice},
                  {Level::warning, note_on_lag(comparison)},
                  {Level::warning, unchecked.text()}};
   Conclusion conclusion = all.finish(comparison.missing, counts_in_words(comparison), std::move(whole));
-  if (comparison.may_be_worse && conclusion.verdict == Verdict::pass)
+  if (!comparison.advice.empty() && conclusion.verdict == Verdict::pass)
     conclusion.verdict = Verdict::inconclusive;
   if (!comparison.has_gate) conclusion.verdict.reset();
+  add_reach_of_pass(comparison.visible_share, conclusion);
   return conclusion;
 }
 

@@ -10,6 +10,7 @@
 
 #include "base/check.hpp"
 #include "base/units.hpp"
+#include "measure/loss.hpp"
 #include "programs/checks/kinds.hpp"
 #include "results/verdict/amounts.hpp"
 #include "results/verdict/comparing.hpp"
@@ -17,6 +18,7 @@
 #include "results/verdict/differences.hpp"
 #include "results/verdict/doubt.hpp"
 #include "results/verdict/results.hpp"
+#include "results/verdict/sequential.hpp"
 #include "results/verdict/signatures.hpp"
 #include "results/verdict/verdict.hpp"
 
@@ -59,9 +61,15 @@ Row committed_by(const scenario::Scenario& scenario, const measure::Outcome& out
                     [=](const auto& version) { return version.latency() <= time ? 1U : 0U; });
 }
 
-/// Messages of each run. Only the total is exact: a message may tell several versions, or none. So it is
-/// divided in proportion to the versions that were told.
+/// Messages of each run. For built-in nodes, only the total is exact: a message may tell several versions, or
+/// none. So it is divided in proportion to the versions that were told.
 Row sent_by_run(const measure::Outcome& outcome) {
+  if (outcome.programs && outcome.programs->tally_of(measure::kSentMessages)) {
+    Row exact;
+    for (const measure::Tallies& run : outcome.programs->figures)
+      exact.push_back(static_cast<std::uint64_t>(run.find(measure::kSentMessages)->second.sum));
+    return exact;
+  }
   Row row = count_by_run(outcome, [](const auto& version) { return version.sent; });
   std::uint64_t told = std::accumulate(row.begin(), row.end(), std::uint64_t{0});
   if (told == 0) {
@@ -99,7 +107,7 @@ Figures all_but_pace(const scenario::Scenario& scenario, const measure::Outcome&
 
 /// Figures to compare with `before`. Versions may take a tenth longer than the latencies in `before`.
 Figures figures_after(const Figures& before, const scenario::Scenario& scenario,
-                      const measure::Outcome& outcome, Verdict held = Verdict::pass) {
+                      const measure::Outcome& outcome, Verdict held) {
   Figures figures = all_but_pace(scenario, outcome, held);
   const measure::Summary summary = measure::summarize(outcome);
   for (const auto& [name, share] : kPace) {
@@ -109,10 +117,7 @@ Figures figures_after(const Figures& before, const scenario::Scenario& scenario,
     const double sooner = static_cast<double>(pace->second.latency) / kLatencyThatMatters;
     figures.pace[name] = {measure::latency(summary, share).value_or(kNever),
                           committed_by(scenario, outcome, static_cast<Duration>(allowed)),
-                          count_by_run(outcome,
-                                       [=](const auto& version) {
-                                         return static_cast<double>(version.latency()) <= sooner ? 1U : 0U;
-                                       }),
+                          committed_by(scenario, outcome, static_cast<Duration>(sooner)),
                           committed_by(scenario, outcome, kSeveralTimes * pace->second.latency)};
   }
   return figures;
@@ -125,6 +130,21 @@ bool is_never_judged(const checks::Figure& figure, const measure::Outcome& outco
            const auto tally = run.find(figure.name);
            return tally != run.end() && tally->second.count > 0;
          });
+}
+
+/// A bound on the latency that still holds adds no stricter test than the allowed change of latency.
+void acquit_bounds_that_hold(const Figures& now, const scenario::Scenario& scenario,
+                             std::vector<Change>& all) {
+  for (const auto& [time, row] : now.within) {
+    bool holds = true;
+    for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
+      if (const scenario::Expectation& each = scenario.expectations[i];
+          each.condition.is_rate() && each.during.empty() && goal_of(each.condition).within == time)
+        holds &= held(now, scenario, i);
+    if (const auto change = std::ranges::find(all, subject_within(time), &Change::subject);
+        holds && change != all.end())
+      change->worse = change->unsure = change->is_suspect = false;
+  }
 }
 
 /// A change is worse only if the best case is. Reads that are not exact leave no doubt about traffic: they
@@ -178,21 +198,22 @@ bool same_expectation(const std::string& one, const std::string& other) {
 
 std::uint64_t least_runs(double error) { return Differences::least_count(error); }
 
-std::size_t count_changes(const Figures& before, const scenario::Scenario& scenario,
-                          const measure::Outcome& now) {
-  std::set<std::string> always_hold;
-  for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
-    const scenario::Expectation& expectation = scenario.expectations[i];
-    if (expectation.condition.figure == nullptr || !held(before, scenario, i)) continue;
-    if (const auto row = runs_that_hold(scenario, i, now, Verdict::pass);
-        row && std::ranges::count(*row, 0U) == 0)
-      always_hold.insert(text_of(expectation.that, expectation.during));
-  }
-  return count_compared(before) - always_hold.size();
+std::size_t count_changes(const Figures& before, const measure::Outcome& now) {
+  if (now.programs) return kPartsOfProgram;
+  return shares_of(before, before).size() + before.pace.size() + before.within.size() + before.facts.size() +
+         (before.sent.empty() ? 0 : 1);
+}
+
+double visible_share(const measure::Outcome& now, std::size_t runs_before, std::size_t most_before,
+                     std::size_t most, double error) {
+  if (!now.programs) return upper_limit(std::min<std::uint64_t>(least_runs(error), now.runs), now.runs, 0.95);
+  return SequentialRule(error, std::min(most_before, most))
+      .visible_share({runs_before, now.runs}, {most_before, most});
 }
 
 std::vector<Change> changes(const Figures& before, const scenario::Scenario& scenario,
                             const measure::Outcome& now, double error, bool judge_messages) {
+  judge_messages &= before.nodes == now.nodes && before.versions == scenario.publish.versions;
   const auto compare = [&](const measure::Outcome& outcome, Verdict held) {
     Figures after = figures_after(before, scenario, outcome, held);
     for (std::size_t i = 0; i < scenario.expectations.size(); ++i)  // `no_longer_judged` tells of these
@@ -200,7 +221,12 @@ std::vector<Change> changes(const Figures& before, const scenario::Scenario& sce
           scenario.expectations[i].condition.figure->counts_findings() &&
           is_never_judged(*scenario.expectations[i].condition.figure, now))
         after.facts.erase(text_of(scenario.expectations[i].that, scenario.expectations[i].during));
-    return compare_figures(before, after, error, judge_messages, scenario);
+    std::vector<Change> all = now.programs
+                                  ? compare_programs(before, after, error, judge_messages,
+                                                     judge_messages && !scenario::never_rests(scenario))
+                                  : compare_pairs(before, after, error, judge_messages);
+    acquit_bounds_that_hold(after, scenario, all);
+    return all;
   };
   std::vector<Change> all = compare(now, Verdict::pass);
   if (in_doubt(now))
@@ -208,7 +234,7 @@ std::vector<Change> changes(const Figures& before, const scenario::Scenario& sce
                 now);
   for (Change& change : all)
     if (change.seeds.empty()) change.seeds = {now.seed};
-  std::ranges::move(new_signatures(before, scenario, now), std::back_inserter(all));
+  add_new_failures(before, scenario, now, all);
   return all;
 }
 
@@ -217,7 +243,7 @@ std::vector<Change> no_longer_judged(const Figures& before, const measure::Outco
   for (const auto& [name, row] : before.named)
     if (const checks::Figure* figure = checks::figure_named(name);
         figure != nullptr && std::ranges::count(row, kNotJudged) == 0 &&
-        (figure->counts_findings() || !has_crash(before, 0)) && is_never_judged(*figure, now))
+        (figure->counts_findings() || sum_of_runs(crashes_of(before)) == 0) && is_never_judged(*figure, now))
       all.push_back({.subject = name, .of = Change::Of::unjudged, .worse = true, .seeds = {now.seed}});
   return all;
 }

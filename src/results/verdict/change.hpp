@@ -2,17 +2,14 @@
 
 // Decides whether a scenario got worse. `check` and `compare` both use this rule.
 //
-// Runs are compared in pairs: each run with the one of the same number before the change. A figure is worse
-// if the difference is significant and large enough to matter. That is 0.1 percentage points for commits,
-// nodes reached and expectations that hold, 10 % for latency, and 1 % for messages. More messages are worse
-// unless they bring a gain that is itself significant and large enough to matter. A difference that matters
-// but is not significant is `unsure`: then nobody can say that nothing got worse.
+// A figure is worse if the difference is significant and large enough to matter. That is 0.1 percentage
+// points for commits, nodes reached and expectations that hold, 10 % for latency and the figures of checks,
+// and 1 % for messages. A gain excuses some traffic. A difference that is nearly significant is `unsure`, and
+// no pass.
 //
-// All results of programs are compared: see results.hpp. Of the figures of checks, 10 % matter. Servers send
-// as long as a run lasts. So their messages are not judged, but the figures that count their traffic.
-//
-// Sizes count, too. A mean or a tail that is several times worse is at least `unsure`, however few runs cause
-// it. A gain excuses only so much traffic. A crash or the like that is new is worse at once.
+// Built-in nodes are compared in pairs of runs with the same seed. Any change to a program gives a seed
+// another run, so programs are compared as groups: see sequential.hpp. Servers send as long as a run lasts.
+// So their messages are not judged, but the figures that count their traffic.
 
 #include <limits>
 #include <map>
@@ -106,8 +103,9 @@ struct Change {
   bool is_traffic = false;
   bool is_outsized = false;  ///< Its mean or its tail is several times worse.
 
-  /// `before` comes from more runs than `now`, since a baseline keeps a quantile only for all of its runs.
-  bool is_of_more_runs = false;
+  bool is_of_more_runs = false;  ///< The two values come from different numbers of runs.
+  bool is_of_worst_run = false;  ///< The two values of a time are the longest ones, and not the medians.
+  bool is_suspect = false;       ///< It looks worse, so more runs are worth their cost.
 
   static constexpr std::size_t kMostSeeds = 3;
   std::vector<std::uint64_t> seeds = {};  ///< These runs show it most. The worst one comes first.
@@ -125,10 +123,14 @@ bool same_expectation(const std::string& one, const std::string& other);
 /// The least number of runs that can show any change.
 std::uint64_t least_runs(double error);
 
-/// Among how many comparisons the error must be split. All findings share one part. A check that holds in
-/// every run of both sides cannot raise an alarm, so it gets none (Tarone's correction).
-std::size_t count_changes(const Figures& before, const scenario::Scenario& scenario,
-                          const measure::Outcome& now);
+/// Returns how many parts of the command's error this comparison takes.
+std::size_t count_changes(const Figures& before, const measure::Outcome& now);
+
+/// Returns the least share of clearly worse runs that keeps 19 of 20 such comparisons from passing. The other
+/// side has `runs_before`. If something had looked worse, the sides would have grown to `most_before` and
+/// `most` runs.
+double visible_share(const measure::Outcome& now, std::size_t runs_before, std::size_t most_before,
+                     std::size_t most, double error);
 
 /// Compares an outcome with `before`. If nothing changed, each comparison is `worse` with probability at most
 /// `error`, and `unsure` with at most 100 times that, unless it is outsized. Set `judge_messages` to false if

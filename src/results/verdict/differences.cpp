@@ -15,14 +15,6 @@ double student(double freedom) {
   return 1.96 + 2.372 / freedom + 2.823 / (freedom * freedom) + 2.87 / (freedom * freedom * freedom);
 }
 
-/// The logarithm of the number of ways to choose `k` of `n`.
-double log_ways(std::size_t n, std::size_t k) {
-  double sum = 0;
-  for (std::size_t i = 0; i < k; ++i)
-    sum += std::log(static_cast<double>(n - i) / static_cast<double>(k - i));
-  return sum;
-}
-
 }  // namespace
 
 void Differences::add(double difference) {
@@ -67,29 +59,6 @@ std::optional<Interval> Differences::interval() const {
 
 std::uint64_t Differences::least_count(double error) {
   return static_cast<std::uint64_t>(std::max(1.0, std::ceil(-std::log2(error))));
-}
-
-double chance_of_fall(std::span<const std::uint64_t> before, std::span<const std::uint64_t> now) {
-  std::vector<std::uint64_t> all(before.begin(), before.end());
-  all.insert(all.end(), now.begin(), now.end());
-  std::ranges::sort(all);
-  const std::uint64_t good = std::max(all[all.size() / 2], all.front() + 1);
-  const auto count_bad = [good](const auto& runs) {
-    return static_cast<std::size_t>(
-        std::ranges::count_if(runs, [good](std::uint64_t run) { return run < good; }));
-  };
-  const std::size_t bad = count_bad(all);
-  std::size_t k = count_bad(now);
-  if (k * before.size() <= (bad - k) * now.size()) return 1;
-  double term =
-      std::exp(log_ways(now.size(), k) + log_ways(before.size(), bad - k) - log_ways(all.size(), bad));
-  double chance = term;
-  for (; k < std::min(bad, now.size()); ++k) {
-    term *= static_cast<double>((now.size() - k) * (bad - k)) /
-            static_cast<double>((k + 1) * (before.size() - (bad - k) + 1));
-    chance += term;
-  }
-  return chance;
 }
 
 }  // namespace hearsay::verdict

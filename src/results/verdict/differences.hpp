@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <span>
 
 #include "results/verdict/intervals.hpp"
 
@@ -44,9 +43,5 @@ class Differences {
   double squares_ = 0;
   std::map<double, std::uint64_t> sizes_;  // how often each nonzero size of difference came
 };
-
-/// Tests runs that are not pairs. Returns the probability that so many runs of `now` lie below the median of
-/// all runs, if nothing changed. This is Mood's median test, with the exact probability of R. A. Fisher.
-double chance_of_fall(std::span<const std::uint64_t> before, std::span<const std::uint64_t> now);
 
 }  // namespace hearsay::verdict

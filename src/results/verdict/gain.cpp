@@ -2,11 +2,9 @@
 
 #include <algorithm>
 
-#include "programs/checks/kinds.hpp"
 #include "results/verdict/amounts.hpp"
 #include "results/verdict/comparing.hpp"
 #include "results/verdict/differences.hpp"
-#include "results/verdict/results.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -17,7 +15,6 @@ class Gains {
       : before_(before), now_(now), runs_(std::min(before.runs(), now.runs())) {}
 
   std::optional<double> excused_growth() {
-    for (const checks::Figure* figure : checks::figures()) add_fall(*figure);
     if (const auto versions = static_cast<double>(now_.versions); versions > 0) {
       add_rise(before_.committed, now_.committed, versions);
       add_rise(before_.learned, now_.learned, versions * now_.nodes);
@@ -31,21 +28,6 @@ class Gains {
     growth_ = std::max(growth_.value_or(kSeveralTimes), smaller > 0 ? greater / smaller : 1);
   }
 
-  /// Adds a figure of a check that is no traffic, if it has fallen by a tenth.
-  void add_fall(const checks::Figure& figure) {
-    const Pairs pairs = pairs_of(figure, before_, now_);
-    if (figure.is_traffic || pairs.runs.empty()) return;
-    Differences differences;
-    for (std::size_t i = 0; i < pairs.runs.size(); ++i)
-      differences.add(by_factor(static_cast<double>(pairs.before[i]), static_cast<double>(pairs.now[i]),
-                                kLatencyThatMatters));
-    const std::optional<Interval> interval = differences.interval();
-    const double was = typical(figure.unit, pairs.before);
-    const double is = typical(figure.unit, pairs.now);
-    if (interval && interval->low > 0 && was > kLatencyThatMatters * is)
-      add(was, figure.unit == checks::Figure::Unit::time ? is : std::max(is, 1.0));
-  }
-
   /// Adds a quantile if clearly more than its share of the versions now commits a tenth sooner than that
   /// share did before. That time was measured in as many runs, so the difference must be twice as large as
   /// its margin.
@@ -53,10 +35,9 @@ class Gains {
     const auto pace = now_.pace.find(quantile);
     if (pace == now_.pace.end()) return;
     Differences differences;
-    for (std::size_t run = 0; run < runs_; ++run) {
-      const std::uint64_t judged = now_.acknowledged.empty() ? now_.versions : now_.acknowledged[run];
-      differences.add(static_cast<double>(pace->second.sooner[run]) - share * static_cast<double>(judged));
-    }
+    for (std::size_t run = 0; run < runs_; ++run)
+      differences.add(static_cast<double>(pace->second.sooner[run]) -
+                      share * static_cast<double>(now_.versions));
     if (const std::optional<Interval> interval = differences.interval();
         interval && 2 * interval->low > differences.mean())
       add(static_cast<double>(before_.pace.at(quantile).latency), static_cast<double>(pace->second.latency));

@@ -1,6 +1,6 @@
 #pragma once
 
-// A change may send more if it brings a gain.
+// Built-in nodes may send more if that brings a gain.
 
 #include <optional>
 
@@ -9,8 +9,8 @@
 namespace hearsay::verdict {
 
 /// Returns how many times the traffic may grow for what has got better, or nothing if nothing has. All runs
-/// together must show that more versions commit, that more nodes learn them, that commits come sooner, or
-/// that a figure such as `detection` has fallen. The gain must be as large as a loss that matters. It excuses
+/// together must show that more versions commit, that more nodes learn them, or that commits come sooner.
+/// The gain must be as large as a loss that matters. It excuses
 /// several times the traffic, and more only if it is that many times better itself.
 std::optional<double> excused_growth(const Figures& before, const Figures& now);
 

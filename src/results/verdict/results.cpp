@@ -24,13 +24,6 @@ void add_row_of(const checks::Figure& figure, const measure::Programs& programs,
   if (is_observed) figures.named.emplace(figure.name, std::move(row));
 }
 
-/// Lowers the count of the longer run by the ratio of the times, but not below that of the other run.
-void discount(std::uint64_t& count, std::uint64_t time, std::uint64_t other_count, std::uint64_t other_time) {
-  if (count <= other_count || time <= other_time) return;
-  const double ratio = static_cast<double>(other_time) / static_cast<double>(time);
-  count = std::max(other_count, static_cast<std::uint64_t>(static_cast<double>(count) * ratio));
-}
-
 }  // namespace
 
 void add_results(const measure::Outcome& outcome, Figures& figures) {
@@ -50,62 +43,10 @@ void add_results(const measure::Outcome& outcome, Figures& figures) {
       slowest = std::max(slowest, static_cast<std::uint64_t>(version.latency()));
 }
 
-bool has_crash(const Figures& figures, std::size_t run) {
+const Figures::Row& crashes_of(const Figures& figures) {
+  static const Figures::Row unknown;
   const auto crashes = figures.named.find(std::string(checks::kCrashes));
-  return crashes != figures.named.end() && crashes->second.at(run) > 0 &&
-         crashes->second.at(run) != kNotJudged;
-}
-
-bool Pairs::has_any_above_zero() const {
-  return !runs.empty() && (std::ranges::max(before) > 0 || std::ranges::max(now) > 0);
-}
-
-Pairs pairs_of(const Figures::Row& before, const Figures::Row& now) {
-  Pairs pairs;
-  for (std::size_t run = 0; run < std::min(before.size(), now.size()); ++run)
-    if (before[run] != kNotJudged && now[run] != kNotJudged) {
-      pairs.before.push_back(before[run]);
-      pairs.now.push_back(now[run]);
-      pairs.runs.push_back(run);
-    }
-  return pairs;
-}
-
-Pairs pairs_of(const scenario::Figure& figure, const Figures& before, const Figures& now) {
-  const std::string name(figure.name);
-  const std::string per(figure.per);
-  if (!before.named.contains(name) || !now.named.contains(name)) return {};
-  Figures::Row earlier = before.named.at(name);
-  // Before schema 7, a baseline had 0 for a time that a run did not show.
-  if (!before.findings && figure.unit == scenario::Figure::Unit::time)
-    std::ranges::replace(earlier, 0U, kNotJudged);
-  for (std::size_t run = 0; !figure.counts_findings() && run < std::min(before.runs(), now.runs()); ++run)
-    if (has_crash(before, run) != has_crash(now, run)) earlier[run] = kNotJudged;
-  Pairs pairs = pairs_of(earlier, now.named.at(name));
-  if (!figure.grows_with_run || !before.named.contains(per) || !now.named.contains(per)) return pairs;
-  for (std::size_t i = 0; i < pairs.runs.size(); ++i) {
-    const std::uint64_t time_before = before.named.at(per)[pairs.runs[i]];
-    const std::uint64_t time_now = now.named.at(per)[pairs.runs[i]];
-    discount(pairs.now[i], time_now, pairs.before[i], time_before);
-    discount(pairs.before[i], time_before, pairs.now[i], time_now);
-  }
-  return pairs;
-}
-
-std::map<std::string, Pairs> pairs_by_signature(const Figures& before, const Figures& now) {
-  if (!before.findings || !now.findings) return {};
-  std::map<std::string, Pairs> all;
-  const Figures::Row none(std::min(before.runs(), now.runs()));
-  for (const auto& [signature, row] : *before.findings) all[signature] = pairs_of(row, none);
-  for (const auto& [signature, row] : *now.findings)
-    all[signature] = pairs_of(all.contains(signature) ? all.at(signature).before : none, row);
-  for (std::size_t run = 0; run < none.size(); ++run) {
-    const auto has_gone = [run](const auto& each) { return each.second.before[run] > each.second.now[run]; };
-    const auto has_come = [run](const auto& each) { return each.second.before[run] < each.second.now[run]; };
-    if (std::ranges::any_of(all, has_gone) && std::ranges::any_of(all, has_come))
-      for (auto& [signature, pairs] : all) pairs.before[run] = pairs.now[run] = 0;
-  }
-  return all;
+  return crashes == figures.named.end() ? unknown : crashes->second;
 }
 
 std::vector<std::string> lacking_results(const Figures& before, const measure::Outcome& now) {

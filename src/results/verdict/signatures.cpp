@@ -6,6 +6,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/signature.hpp"
+#include "results/verdict/sequential.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -39,18 +40,30 @@ std::map<std::string, std::uint64_t> count_signatures(const measure::Programs& f
   return counts;
 }
 
-std::vector<Change> new_signatures(const Figures& before, const scenario::Scenario& scenario,
-                                   const measure::Outcome& now) {
+void add_new_failures(const Figures& before, const scenario::Scenario& scenario, const measure::Outcome& now,
+                      std::vector<Change>& all) {
   scenario::Search earlier;  // It accepts a signature as an entry of [[known]] does.
   if (before.signatures)
     for (const auto& [signature, runs] : *before.signatures) earlier.known[signature] = "";
+  if (before.findings)
+    for (const auto& [signature, row] : *before.findings) earlier.known[signature] = "";
   RunsBySignature runs;
-  for (const checks::Ruling& ruling : checks::judge(scenario, now).all)
-    if (ruling.standing <= checks::Standing::known && needs_no_statistics(ruling.finding) &&
-        (before.signatures ? checks::entry_for(ruling.finding, earlier).empty()
-                           : had_none_of(*ruling.figure, before)))
-      runs[checks::signature_of(ruling.finding)].insert(ruling.finding.run);
-  std::vector<Change> all;
+  for (const checks::Ruling& ruling : checks::judge(scenario, now).all) {
+    const measure::Finding& finding = ruling.finding;
+    if (ruling.standing > checks::Standing::known ||
+        !(before.signatures ? checks::entry_for(finding, earlier).empty()
+                            : had_none_of(*ruling.figure, before)))
+      continue;
+    const std::string signature = checks::signature_of(finding);
+    if (needs_no_statistics(finding)) {
+      runs[signature].insert(finding.run);
+    } else if (const auto change = std::ranges::find(all, signature, &Change::subject);
+               change != all.end() && !change->worse && !change->unsure) {
+      change->unsure = change->is_suspect = true;
+      change->runs = more_runs_than(std::min<std::size_t>(before.runs(), now.runs));
+      change->seeds = {now.seed + finding.run};
+    }
+  }
   for (const auto& [signature, own] : runs) {
     Change& change = all.emplace_back(Change{.subject = signature,
                                              .of = Change::Of::signature,
@@ -59,7 +72,6 @@ std::vector<Change> new_signatures(const Figures& before, const scenario::Scenar
     for (const std::uint32_t run : own)
       if (change.seeds.size() < Change::kMostSeeds) change.seeds.push_back(now.seed + run);
   }
-  return all;
 }
 
 }  // namespace hearsay::verdict

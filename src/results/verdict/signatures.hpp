@@ -15,9 +15,10 @@ namespace hearsay::verdict {
 /// Returns in how many runs each such bug came, by its signature.
 std::map<std::string, std::uint64_t> count_signatures(const measure::Programs& found);
 
-/// Returns each such bug that fails a run now, and that no run had before. Of figures without signatures,
-/// only those can tell in which no run had any bug of that kind.
-std::vector<Change> new_signatures(const Figures& before, const scenario::Scenario& scenario,
-                                   const measure::Outcome& now);
+/// A failure that no run of `before` has is never a pass. A crash or the like gets a change that is worse at
+/// once. The change of any other one becomes `unsure`, unless it is worse. Without signatures, only counts
+/// are known.
+void add_new_failures(const Figures& before, const scenario::Scenario& scenario, const measure::Outcome& now,
+                      std::vector<Change>& all);
 
 }  // namespace hearsay::verdict

@@ -147,6 +147,11 @@ struct RunKeys : KeysOfTable {
           {"`hearsay run` makes this many runs, with seed, seed + 1, …, unless it has --repeat or --stop-at. "
            "The scenario that --keep saves makes only one run",
            "none"});
+  TypedKey<std::int64_t> first_runs =
+      add("first_runs", whole_number(2, 200, 6),
+          {"`hearsay check` begins with this many runs of a program, and adds runs only if something looks "
+           "worse. Few runs find only changes that most runs show",
+           "50"});
   TypedKey<std::int64_t> exact_seed =
       add("exact_seed", whole_number(0, kNoBound, 7),
           {"with this seed, each range in \"at\", \"for\" and \"until\" gives its lowest value", "none"});

@@ -1,0 +1,137 @@
+// Fits a baseline to the scenario of today.
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "questions/check_sides.hpp"
+#include "questions/earlier_presets.hpp"
+#include "results/verdict/comparable.hpp"
+#include "scenario/secrets.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+using baseline::Baseline;
+using baseline::Block;
+using scenario::Scenario;
+
+/// Whether two values mean the same, such as "20%" and "0.2".
+bool says_the_same(const std::string& a, const std::string& b) {
+  const std::optional<double> share = parse_share(a);
+  return a == b || (share && share == parse_share(b));
+}
+
+void tell_changes(const Block& before, const std::string& program, Comparison& work) {
+  if (before.program != program)
+    work.told.push_back(fmt::format("{} {}, this is {}",
+                                    work.against ? "the other program is" : "the baseline was measured by",
+                                    before.program, program));
+  std::set<std::string> names;
+  for (const auto& [key, value] : before.keys) names.insert(key);
+  for (const auto& [key, value] : work.keys) names.insert(key);
+  for (const std::string& key : names) {
+    const auto value_in = [&](const Keys& keys) {
+      const auto found = keys.find(key);
+      return found == keys.end() ? "not set" : shortened(found->second);
+    };
+    if (says_the_same(value_in(before.keys), value_in(work.keys))) continue;
+    const std::string was = value_in(before.keys);  // No scenario of today has its secrets.
+    work.told.push_back(fmt::format(
+        "{} was {}, now is {}", key,
+        before.keys.contains(key)
+            ? scenario::without_secrets(was, scenario::secrets_in_variable(key, before.keys.at(key)))
+            : was,
+        value_in(work.keys)));
+  }
+  if (!same_node_faults(before.keys, work.scenario))
+    work.gaps.emplace_back("the number of messages is not compared, since the faults on nodes have changed");
+}
+
+std::string commit_rule(const Scenario& scenario) {
+  return scenario.cluster.commit == scenario::CommitRule::all ? "all" : "alive";
+}
+
+}  // namespace
+
+void attach(Block before, const CheckTerms& terms, Comparison& work) {
+  const bool is_first = before.method == measure::Method::first;
+  if (is_first && work.keys.contains("publish.retry")) before.keys["publish.retry"] = "false";
+  const bool has_earlier_preset =
+      before.keys.contains("gossip.like") && !before.keys.contains("gossip.protocol");
+  if (before.keys.contains("gossip.like")) before.keys.erase("gossip.protocol");  // see block_of
+  tell_changes(before, terms.program, work);
+  if (has_earlier_preset && uses_preset(work.scenario)) {
+    std::ranges::move(use_earlier_preset(work.scenario), std::back_inserter(work.set));
+    work.told.push_back(fmt::format(
+        "that release had a simpler built-in protocol for {}, so this check runs with that protocol, swim{}",
+        work.keys.at("gossip.like"),
+        work.against ? "" : "; --update moves the baseline to today's protocol"));
+  }
+  if (is_first && set_retry_as_at_first(work.scenario)) {
+    work.set.emplace_back("publish.retry=false");
+    work.told.emplace_back(
+        "that release never sent a version again, so this check runs with publish.retry = false");
+  }
+  const bool loses = std::ranges::min(before.figures.committed) < before.figures.versions;
+  const std::vector<std::string> left_out = verdict::keep_comparable(
+      before.figures,
+      {before.method, !work.scenario.programs.command.empty(), kills_nodes(before.keys), loses});
+  if (!left_out.empty())
+    work.gaps.push_back(
+        fmt::format("not compared, since that release measured them otherwise or not at all: {}{}",
+                    fmt::join(left_out, ", "), work.against ? "" : "; --update renews the baseline"));
+  work.runs = std::min(work.runs, static_cast<std::uint32_t>(before.figures.runs()));
+  work.before = std::move(before);
+}
+
+std::string time_of(const measure::Outcome& outcome) {
+  if (!outcome.programs) return "";
+  return outcome.lag ? "real" : "virtual";
+}
+
+/// The keys of a preset also name its protocol, which tells them from those of the earlier presets.
+baseline::Block block_of(const Comparison& work, const measure::Outcome& outcome, const CheckTerms& terms) {
+  Keys keys = work.keys;
+  if (keys.contains("gossip.like")) keys["gossip.protocol"] = work.scenario.gossip.protocol;
+  return {.program = terms.program,
+          .world = work.scenario.world,
+          .commit = commit_rule(work.scenario),
+          .keys = std::move(keys),
+          .figures = verdict::figures_of(work.scenario, outcome),
+          .time = time_of(outcome)};
+}
+
+void attach_baseline(const Baseline& baseline, const CheckTerms& terms, std::vector<Comparison>& all) {
+  std::vector<Problem> problems;
+  for (Comparison& work : all) {
+    const Scenario& scenario = work.scenario;
+    const auto refuse = [&](std::string why) { problems.push_back({{scenario.file}, std::move(why)}); };
+    const auto found = baseline.find(scenario.name);
+    if (found == baseline.end()) {
+      refuse(fmt::format("{} has no scenario called {}; --update adds it", terms.baseline,
+                         quote(scenario.name)));
+      continue;
+    }
+    attach(found->second, terms, work);
+    const verdict::Figures& before = work.before->figures;
+    const auto same = [&](std::string_view what, const auto& then, const auto& now) {
+      if (then != now)
+        refuse(fmt::format(
+            "{} is {} and was {} in {}: these cannot be compared; measure a new baseline with --update", what,
+            now, then, terms.baseline));
+    };
+    same("world", work.before->world, scenario.world);
+    same("cluster.nodes", before.nodes, scenario.cluster.nodes);
+    same("cluster.commit", work.before->commit, commit_rule(scenario));
+    same("publish.versions", before.versions, scenario.publish.versions);
+  }
+  if (!problems.empty()) throw InputError(std::move(problems));
+}
+
+}  // namespace hearsay::questions

@@ -1,0 +1,94 @@
+// `check` adds runs of a program only where something looks worse.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "questions/check.hpp"
+#include "results/verdict/sequential.hpp"
+#include "runner/load.hpp"
+#include "tests/questions/scripted_runner.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+class SequentialCheck : public ::testing::Test {
+ protected:
+  using Verdict = verdict::Verdict;
+  using Build = std::function<void(std::uint64_t seed, measure::Outcome& run)>;
+
+  /// The detection takes up to half as long again. One seed in fifty is 100 times slower.
+  static Build detecting(Duration usual, std::uint64_t salt = 0) {
+    return [=](std::uint64_t seed, measure::Outcome& run) {
+      const auto spread = static_cast<Duration>((seed * 37 + salt) % 50);
+      run.programs.value()
+          .measure("detection")
+          .add(spread == 24 ? 100 * usual : usual + usual * spread / 100);
+    };
+  }
+
+  static Build finding(const char* figure, std::uint64_t in_seed) {
+    return [=](std::uint64_t seed, measure::Outcome& run) {
+      if (seed == in_seed) add_finding(run, figure, {.text = "odd", .flaw = {"odd", ""}});
+    };
+  }
+
+  report::Check checked(const Build& before, const Build& now, std::uint32_t first) {
+    const Build* build = &before;
+    ScriptedRunner runner([&](const scenario::Scenario& each) {
+      measure::Outcome run = outcome_with(each);
+      (*build)(each.seed, run);
+      return run;
+    });
+    Comparison work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
+                       .keys = {},
+                       .runs = 5,
+                       .adds_runs = has_full_baseline_};
+    work.before = measure_baseline(runner, work, {}).value().block;
+    EXPECT_EQ(work.before->figures.runs(), has_full_baseline_ ? 200U : 5U);
+    work.runs = first;
+    build = &now;
+    return check(runner, {work}, {}).at(0).check.value();
+  }
+
+  bool has_full_baseline_ = true;
+};
+
+TEST_F(SequentialCheck, AnUnchangedBuildPassesAtItsFirstLook_AndSaysWhatItCouldSee) {
+  const report::Check check = checked(detecting(kSecond), detecting(kSecond), 2);
+  EXPECT_EQ(check.verdict, Verdict::pass);
+  EXPECT_EQ(check.result.outcome.runs, 2U);
+  EXPECT_THAT(conclude(report::Checks{{check}}).notes.back().text,
+              ::testing::HasSubstr("under 78% of the runs"));  // 0.22 * 0.22 < 5%
+}
+
+TEST_F(SequentialCheck, ANaturallySlowRunIsNoAlarm) {
+  EXPECT_EQ(checked(detecting(kSecond), detecting(kSecond, 37), 6).verdict, Verdict::pass);
+}
+
+TEST_F(SequentialCheck, TwiceTheDetectionTimeFailsWithinFewRuns) {
+  const report::Check check = checked(detecting(kSecond), detecting(2 * kSecond), 2);
+  EXPECT_EQ(check.verdict, Verdict::fail);
+  EXPECT_EQ(check.result.outcome.runs, 8U);
+}
+
+TEST_F(SequentialCheck, OneNewFailureIsNoPass_ButOneNewWarningIs) {
+  EXPECT_EQ(checked(finding("", 0), finding("missing", 3), 50).verdict, Verdict::inconclusive);
+  EXPECT_EQ(checked(finding("missing", 190), finding("missing", 3), 50).verdict, Verdict::pass);
+  EXPECT_EQ(checked(finding("", 0), finding("", 3), 50).verdict, Verdict::pass);
+}
+
+TEST_F(SequentialCheck, ABaselineThatIsTooSmallIsToldToGrow) {
+  has_full_baseline_ = false;
+  const report::Check check = checked(detecting(6 * kSecond), detecting(26 * kSecond), 5);
+  EXPECT_EQ(check.verdict, Verdict::inconclusive);
+  EXPECT_THAT(check.reasons, ::testing::ElementsAre(::testing::EndsWith("--update --repeat 50")));
+}
+
+TEST(Score, IsTheExactProbabilityOfFisher) {
+  EXPECT_NEAR(verdict::score_of({{1, 2, 3}, {4, 5, 6}}), 1.0 / 20, 1e-12);
+  EXPECT_NEAR(verdict::score_of({{0, 0, 0, 1}, {0, 1, 1, 1}}), 17.0 / 70, 1e-12);
+  EXPECT_EQ(verdict::score_of({{100, 100}, {109, 109}, 1.1}), 1);
+}
+
+}  // namespace
+}  // namespace hearsay::questions
