@@ -175,7 +175,7 @@ std::vector<const Asks::value_type*> told_actions(const Scenario& scenario) {
   for (const Server* server : servers_in(scenario.programs))
     for (const Asks::value_type& action : server->actions)
       if (std::ranges::any_of(scenario.faults, [&](const Fault& step) {
-            return step.effect == Effect::asks && action_of(step) == action.first;
+            return step.effect == Effect::asks && step.has("do") && action_of(step) == action.first;
           }))
         all.push_back(&action);
   return all;

@@ -11,6 +11,7 @@
 #include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "faults/aim.hpp"
 #include "faults/wording.hpp"
 #include "results/report/figures.hpp"
 #include "results/report/loss_words.hpp"
@@ -81,9 +82,11 @@ std::string hits_in_words(const Evidence& fault, std::uint32_t runs) {
 std::string description_of_run(scenario::Fault rule, const Evidence& fault, const Result& result) {
   constexpr std::size_t kMostVictims = 20;
   const auto description = [&] { return faults::description_of(rule, result.scenario, true); };
-  if (std::ranges::none_of(scenario::selectors_in(rule), &scenario::Selector::drawn_anew) || !fault.opened)
+  const bool has_rate = fault.on_nodes && rule.has("rate");  // It draws one node after the other.
+  if (!fault.opened ||
+      (!has_rate && std::ranges::none_of(scenario::selectors_in(rule), &scenario::Selector::drawn_anew)))
     return description();
-  if (rule.window.every == 0) {
+  if (rule.window.every == 0 && !has_rate) {
     if (rule.effect == scenario::Effect::stops && fault.instants == 1 && !fault.victims.empty() &&
         fault.victims.size() < Evidence::kMostTimes) {
       std::vector<NodeId> victims = fault.victims;
@@ -99,6 +102,11 @@ std::string description_of_run(scenario::Fault rule, const Evidence& fault, cons
     chosen += fmt::format("{}node {}", i == 0 ? "" : ", ", fault.victims[i]);
   if (fault.victims.size() > kMostVictims) chosen += ", …";
   return description() + (chosen.empty() ? "" : " It chose, in this order: " + chosen + '.');
+}
+
+bool is_on_fragments(const Evidence& fault, const scenario::Scenario& scenario) {
+  const auto rule = std::ranges::find(scenario.faults, fault.name, &scenario::Fault::name);
+  return rule != scenario.faults.end() && faults::Aim(*rule).takes_fragments();
 }
 
 /// The description tells the whole course of a fault. This says if the only run has cut it short.
@@ -157,7 +165,7 @@ Table faults_with_hits(const Result& result) {
     const std::string description = printable(description_of(fault, result));
     table.add({printable(fault.name), description.empty() ? fault.kind : description});
     table.add({"", hits_in_words(fault, result.outcome.runs) + early_end(fault, result)});
-    if (fault.units.datagrams > 0 && fault.chance && result.outcome.programs &&
+    if (fault.units.datagrams > 0 && is_on_fragments(fault, result.scenario) && result.outcome.programs &&
         result.outcome.programs->tally_of(measure::kFragments).value_or(measure::Tally()).sum > 0)
       table.add({"", "Each fragment of a large datagram counts, and the datagram is lost with any of them."});
     if (const std::string note = note_on_requests(fault, result.scenario); !note.empty())

@@ -34,7 +34,10 @@ std::string reach(const Outcome& outcome, const VersionRecord& version) {
 /// The number of nodes that lack the version, and were down while it spread.
 std::uint32_t absent(const VersionRecord& version) { return version.down + version.returned; }
 
+/// If a node is back and has refused no message, the faults that dropped messages explain more than its
+/// outage.
 bool missed_only_down_nodes(const Outcome& outcome, const VersionRecord& version) {
+  if (version.returned > 0 && version.refused == 0 && !version.taken.empty()) return false;
   return version.end == measure::End::lost && absent(version) > 0 &&
          absent(version) == version.required - version.holding && !wiped_out(outcome, version);
 }

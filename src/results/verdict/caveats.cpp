@@ -34,9 +34,12 @@ std::vector<std::string> caveats_of(const scenario::Scenario& scenario) {
   std::vector<std::string> late;
   Tick end = 0;
   for (const scenario::Fault& fault : scenario.faults) {
-    if (!fault.is_on_messages || fault.window.at <= last_write) continue;
-    late.push_back(quote(fault.name));
-    end = std::max(end, fault.window.at + (fault.window.length == kNever ? last_write : fault.window.length));
+    const scenario::Spread times = fault.spread.value_or(scenario::Spread{fault.window});
+    const Tick latest = times.earliest.at + times.at;
+    if (!fault.is_on_messages || latest <= last_write) continue;
+    late.push_back(quote(fault.name) + (times.earliest.at <= last_write ? " in some runs" : ""));
+    end = std::max(
+        end, latest + (times.earliest.length == kNever ? last_write : times.earliest.length + times.length));
   }
   if (!late.empty())
     all.push_back(

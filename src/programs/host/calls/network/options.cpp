@@ -37,8 +37,9 @@ T option_of(const File& file, Option option, T usual = {}) {
 
 /// Linux doubles what a program asks for.
 int buffer_of(const File& file, int name) {
-  constexpr int kLeast = 1'152;
-  return 2 * std::clamp(option_of(file, {SOL_SOCKET, name}, kUsualBuffer / 2), kLeast, kUsualBuffer);
+  const int least = name == SO_SNDBUF ? 2'304 : 1'152;
+  const int asked = option_of(file, {SOL_SOCKET, name}, kUsualBuffer / 2);
+  return 2 * (asked < 0 ? kUsualBuffer : std::clamp(asked, least, kUsualBuffer));
 }
 
 /// The interface that has this index, or else this address. 0 if both are 0, and -1 if there is none.
