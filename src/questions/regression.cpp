@@ -9,10 +9,9 @@
 
 #include "base/units.hpp"
 #include "programs/checks/kinds.hpp"
+#include "questions/extension.hpp"
 #include "results/verdict/failure.hpp"
 #include "runner/progress.hpp"
-#include "scenario/difference.hpp"
-#include "scenario/groups.hpp"
 #include "scenario/secrets.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/written.hpp"
@@ -22,15 +21,10 @@
 namespace hearsay::questions {
 namespace {
 
-/// Takes back the faults, the expectations and the times that only the description has, as `try` does.
-void overrule_scenario_of(const search::TestCase& description, search::TestCase& test) {
-  const auto is_inherited = [&](const char* section, const char* key) {
-    return description.find(section, key) != nullptr && test.find(section, key) == nullptr;
-  };
-  for (const auto& [section, key] : {std::pair("", "fault"), {"", "expect"}, {"network", "group"}})
-    if (is_inherited(section, key)) test.set(section, key, scenario::Array());
-  for (const auto& [key, none] : {std::pair("warmup", "0s"), {"settle", "0s"}, {"length", "1us"}})
-    if (is_inherited("run", key)) test.set_text("run", key, none);
+std::string text_of_test(const search::TestCase& file, const scenario::Scenario& failure,
+                         const scenario::Scenario* description) {
+  return description == nullptr ? scenario::to_readable_toml(file.rest)
+                                : keys_beyond(*description, file, failure.programs.command);
 }
 
 bool is_on_findings(const scenario::Expectation& each) {
@@ -97,18 +91,17 @@ std::string regression_test(const scenario::Scenario& failure, const GuardedBug&
   // A bound on a time or on traffic holds only for the faults for which it was written.
   if (std::ranges::all_of(exact.expectations, is_on_findings))
     test.set_text("run", "stretch", format_duration(bug.longest_fault));
-  if (description == nullptr) return scenario::to_readable_toml(test.rest);
+  return text_of_test(test, failure, description);
+}
 
-  if (failure.programs.command == description->programs.command) test.erase("nodes", "command");
-  if (scenario::has_containers(description->programs))
-    test.erase("nodes", "image")
-        .erase("nodes", "group")
-        .erase("nodes", "secrets")
-        .erase("nodes", "date")
-        .erase("nodes", "build");
-  test.erase("", "known").erase("", "search");
-  overrule_scenario_of({.rest = *description->written}, test);
-  return scenario::to_readable_toml(scenario::difference(test.rest, *description->written));
+std::string unshrunk_test(const scenario::Scenario& original, const GuardedBug& bug,
+                          const scenario::Scenario* description) {
+  search::TestCase exact = search::TestCase::of(original);
+  guard(bug, original, exact);
+  for (scenario::Expectation& each : exact.expectations)
+    each.others_warn = each.condition.metric == scenario::Metric::signature;
+  search::TestCase test = {.rest = scenario::parse_toml(exact.toml(), original.file)};
+  return text_of_test(test.erase("", "name").set("run", "repeat", std::int64_t{1}), original, description);
 }
 
 std::optional<Strength> strength_of(runner::Runner& runner, const scenario::Scenario& test,

@@ -36,6 +36,10 @@ GuardedBug guarded_bug(const scenario::Scenario& failure, const measure::Outcome
 std::string regression_test(const scenario::Scenario& failure, const GuardedBug& bug,
                             const scenario::Scenario* description, std::uint32_t runs);
 
+/// The same for the scenario that found the bug. It makes one run, and fails only by that bug.
+std::string unshrunk_test(const scenario::Scenario& original, const GuardedBug& bug,
+                          const scenario::Scenario* description);
+
 struct Strength {
   std::uint32_t runs = 0;
   std::uint32_t showing = 0;  ///< So many runs show the bug.

@@ -38,6 +38,11 @@ class ExpectationReader {
       expectation_.during_at = fields_.find("during")->where;
     read_after_heal();
     read_absent();
+    if (std::string others; fields_.read(keys_.others, others)) {
+      expectation_.others_warn = others == "warn";
+      if (fields_.find("absent") == nullptr)
+        fields_.refuse(*fields_.find("others"), "needs \"absent\", the signature that still fails");
+    }
     std::string severity;
     if (fields_.read(keys_.severity, severity))
       expectation_.severity = severity == "warn" ? Severity::warn : Severity::fail;

@@ -73,6 +73,7 @@ class ScenarioReader {
     scenario_.search = read_search(section(keys_.search), top_, known_, problems_);
     for (const Expectation& each : scenario_.expectations)
       if (each.condition.metric == Metric::signature) scenario_.search.known.erase(each.condition.field);
+    weaken_other_expectations();
     top_.finish();
     set_seed(scenario_, scenario_.seed);
     return std::move(scenario_);
@@ -117,6 +118,15 @@ class ScenarioReader {
       } catch (const InputError& error) {
         problems_.insert(problems_.end(), error.problems().begin(), error.problems().end());
       }
+  }
+
+  /// The signature of a broken bound is the text of its expectation.
+  void weaken_other_expectations() {
+    const auto own = std::ranges::find(scenario_.expectations, true, &Expectation::others_warn);
+    if (own == scenario_.expectations.end()) return;
+    for (Expectation& each : scenario_.expectations)
+      if (each.condition.metric != Metric::signature && each.that != own->condition.field)
+        each.severity = Severity::warn;
   }
 
   void take_defaults_of_servers() {

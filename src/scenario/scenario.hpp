@@ -243,6 +243,7 @@ struct Expectation {
   /// Programs get some expectations by default. An optional one counts only in runs that can judge it.
   enum class Source : std::uint8_t { written, by_default, optional } source = Source::written;
   Condition condition = {};
+  bool others_warn = false;  ///< With `absent`: no other bug fails the run.
 };
 
 /// The expectation with this text. Throws as `parse_condition` does.

@@ -29,6 +29,11 @@ constexpr auto kStretches = std::to_array<Stretch>({{},
                                                     {1.4, false, true},
                                                     {}});
 
+Stretch stretch_of(const Run& run, std::uint64_t seed) {
+  return run.stretch && run.exact_seed ? kStretches.at((seed - *run.exact_seed) % kStretches.size())
+                                       : Stretch();
+}
+
 /// Returns 0 for a fault that repeats, or that has no end.
 Duration span_of(const Fault& fault) {
   if (fault.window.every != 0) return 0;
@@ -96,10 +101,9 @@ class StretchedTime {
 void apply_stretch(Scenario& scenario) {
   constexpr Duration kUsualEnding = 30 * kSecond;
   Run& run = scenario.run;
-  if (!run.stretch || !run.exact_seed) return;
-  const Stretch& stretch = kStretches.at((scenario.seed - *run.exact_seed) % kStretches.size());
+  const Stretch stretch = stretch_of(run, scenario.seed);
   if (stretch.factor == 1 && !stretch.is_full) return;
-  const StretchedTime time(scenario.faults, stretch.factor, stretch.is_full ? *run.stretch : 0);
+  const StretchedTime time(scenario.faults, stretch.factor, stretch.is_full ? run.stretch.value_or(0) : 0);
   run.unstretched = std::make_shared<const Scenario>(scenario);
   for (Fault& fault : scenario.faults) {
     const Duration shift = time.shift_of(fault.window.at);
@@ -133,6 +137,22 @@ void undo_stretch(Scenario& scenario) {
       fault.window = same->window;
       if (same->has(kDowntime)) fault.parameters.insert_or_assign(kDowntime, same->parameters.at(kDowntime));
     }
+}
+
+bool is_fully_stretched(const Run& run, std::uint64_t seed) { return stretch_of(run, seed).is_full; }
+
+Duration longest_stretch(const std::string& fault, const Scenario& scenario, std::uint64_t seed,
+                         std::uint32_t runs) {
+  if (!scenario.run.stretch) return 0;
+  Scenario each = scenario;
+  Duration longest = 0;
+  for (std::uint32_t run = 0; run < runs; ++run) {
+    set_seed(each, seed + run);
+    if (const auto own = std::ranges::find(each.faults, fault, &Fault::name);
+        own != each.faults.end() && each.run.unstretched)
+      longest = std::max(longest, span_of(*own));
+  }
+  return longest;
 }
 
 }  // namespace hearsay::scenario

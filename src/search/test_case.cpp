@@ -22,6 +22,7 @@ scenario::Table table_of_expectation(const scenario::Expectation& expectation) {
     put_key(table, "absent", as_text(expectation.condition.field));
   else
     put_key(table, "that", as_text(expectation.that));
+  if (expectation.others_warn) put_key(table, "others", as_text("warn"));
   if (!expectation.during.empty()) put_key(table, "during", as_text(expectation.during));
   if (expectation.severity == scenario::Severity::warn) put_key(table, "severity", as_text("warn"));
   return table;

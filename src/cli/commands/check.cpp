@@ -22,6 +22,7 @@
 #include "cli/input/known_servers.hpp"
 #include "cli/input/notices.hpp"
 #include "cli/input/old_options.hpp"
+#include "cli/input/older_program.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/annotate.hpp"
@@ -258,8 +259,7 @@ std::vector<Comparison> work_against(std::vector<Comparison> all, const CheckOpt
   for (Comparison& work : all) {
     work.against = true;
     if (!work.scenario.programs.command.empty())
-      work.older.emplace(work.scenario).programs.command =
-          checked_command(options.against, work.scenario.programs.folder);
+      work.older = with_older_program(work.scenario, options.against);
     else
       work.measure_older = [&options, scenario = work.scenario, runs = work.runs] {
         return measure_with(options.against, scenario, options.overrides, runs, options.jobs);
@@ -365,7 +365,7 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
   command
       .add_option("--against", options->against,
                   "Compare with an older program instead of a baseline. For scenarios with [nodes], this is "
-                  "its command. "
+                  "its command, or only the program or script of a server. "
                   "For others, it is the path of another hearsay")
       ->type_name("COMMAND");
   CLI::Option* update = command.add_flag(

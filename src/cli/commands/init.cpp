@@ -17,9 +17,11 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/load.hpp"
 #include "cli/input/shell_command.hpp"
+#include "cli/output/scenario_file.hpp"
 #include "cli/print.hpp"
 #include "cli/try/described.hpp"
 #include "cli/try/subject.hpp"
+#include "cli/try/test_files.hpp"
 #include "describing/compose_draft.hpp"
 #include "describing/draft.hpp"
 #include "engine/protocol/protocols.hpp"
@@ -97,6 +99,7 @@ interval = "100ms"
 )";
 
 constexpr const char* kFile = "scenario.toml";
+constexpr const char* kStandard = "standard";
 
 /// Shows the values of the preset only in comments, so that the scenario overrides none of them.
 std::string gossip_like(const std::string& name) {
@@ -139,6 +142,14 @@ Drafted text_for_compose(const std::string& compose, const std::string& file) {
       names_in_draft(file));
 }
 
+/// Returns the file that gets the text. It is empty for a pipe or a terminal.
+std::filesystem::path place_of(const std::string& name) {
+  if (name != "-") return name;
+  std::error_code error;
+  const std::filesystem::path file = std::filesystem::canonical("/proc/self/fd/1", error);
+  return std::filesystem::is_regular_file(file, error) ? file : "";
+}
+
 /// The scenario in which `hearsay try` tries a program. For an unknown server, a description to start from.
 Drafted text_for_program(const InitOptions& options) {
   const std::string command = checked_command(options.node);
@@ -150,7 +161,8 @@ Drafted text_for_program(const InitOptions& options) {
     const std::string row = options.row.empty() ? "loss" : options.row;
     questions::Row written = questions::row_named(row, probed->subject, options.seed);
     written.test.is_timed |= probed->subject.is_polled();  // for check and compare
-    return {questions::toml_of(written, probed->subject), ""};
+    if (options.row.empty()) return {questions::toml_of(written, probed->subject), ""};
+    return {TestFiles(command, probed->subject).text_of(written, place_of(options.name)), ""};
   } catch (const UnknownServer& server) {
     if (!options.row.empty() || !options.subject.from.empty()) throw;
     runner::LocalRunner runner(1);
@@ -161,7 +173,23 @@ Drafted text_for_program(const InitOptions& options) {
   }
 }
 
+void init_standard_suite(const InitOptions& options) {
+  const std::string folder = options.name == kFile ? "resilience" : options.name;
+  if (folder == "-" || folder.empty() || lower_case(folder).ends_with(".toml"))
+    throw InputError(fmt::format(
+        "--with standard writes several files, so {} cannot take them; name a folder, such as resilience",
+        quote(folder)));
+  if (!options.subject.from.empty())
+    throw InputError(
+        "--with standard cannot be combined with --from; `check --against` compares two releases");
+  const std::string command = checked_command(options.node);
+  const std::optional<Probed> probed = probe_subject(command, options.subject);
+  if (!probed) throw runner::Interrupted();
+  TestFiles(command, probed->subject).write_standard_suite(folder, options.seed);
+}
+
 void init(InitOptions options) {
+  if (options.row == kStandard) return init_standard_suite(options);
   if (std::error_code error;
       options.node.empty() && scenario::is_yaml(options.name) && std::filesystem::exists(options.name, error))
     options.node =
@@ -177,13 +205,10 @@ void init(InitOptions options) {
   const auto refuse = [&](const std::string& why) {
     throw InputError(fmt::format("{}: cannot be created: {}", name, why));
   };
-  std::error_code error;
-  if (std::filesystem::exists(std::filesystem::symlink_status(name, error)))
-    refuse("it exists already; give another name");
+  if (is_taken(name)) refuse("it exists already; give another name");
   if (const std::string why = why_not_replaceable(name); !why.empty()) refuse(why);
   const Drafted drafted = text();
-  if (const std::string why = replace_file(name, drafted.text); !why.empty())
-    throw CannotRun(fmt::format("cannot write {}: {}", name, why));
+  write_scenario(name, drafted.text);
   print(fmt::format("{}created {}; edit it, then run: {} run {}\n", drafted.remarks, printable(name),
                     program_name(), printable(shell_file(name))));
 }
@@ -212,11 +237,12 @@ void add_init(CLI::App& app, int&) {
       ->type_name("PRESET")
       ->transform(CLI::IsMember(presets, CLI::ignore_case).description(""))
       ->excludes(node);
-  std::vector<std::string> rows;
+  std::vector<std::string> rows = {kStandard};
   for (const questions::ListedTest& test : questions::listed_tests()) rows.push_back(test.name);
   command
       .add_option("--with", options->row,
-                  "Which test of `try` to write, such as partition; `list tests` shows all")
+                  "Which test of `try` to write, such as partition; `list tests` shows all. With standard, "
+                  "write a folder of scenarios for `check`")
       ->type_name("TEST")
       ->transform(CLI::IsMember(rows, CLI::ignore_case).description(""))
       ->needs(node);

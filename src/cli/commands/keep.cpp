@@ -11,12 +11,12 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "base/replace_file.hpp"
 #include "base/shown.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/load.hpp"
 #include "cli/output/kept_run.hpp"
+#include "cli/output/scenario_file.hpp"
 #include "cli/print.hpp"
 #include "questions/regression.hpp"
 #include "results/report/table.hpp"
@@ -36,11 +36,6 @@ struct KeepOptions {
   std::uint32_t jobs = runner::processors();
 };
 
-bool is_taken(const std::filesystem::path& path) {
-  std::error_code error;
-  return std::filesystem::exists(std::filesystem::symlink_status(path, error));
-}
-
 scenario::Scenario load_program(const std::string& path) {
   if (std::error_code error; std::filesystem::is_directory(path, error))
     throw InputError(path + ": is a folder; keep needs one file here");
@@ -52,37 +47,21 @@ scenario::Scenario load_program(const std::string& path) {
   return loaded;
 }
 
+std::filesystem::path free_path(const std::filesystem::path& folder, const std::string& stem) {
+  std::filesystem::path path = folder / (stem + ".toml");
+  for (int number = 2; is_taken(path); ++number)
+    path.replace_filename(fmt::format("{}-{}.toml", stem, number));
+  return path;
+}
+
 /// Returns the path of the new test, and makes its folder. It is never that of an existing file.
 std::filesystem::path path_of_test(const std::string& to, const std::string& signature) {
-  std::filesystem::path path = to;
-  if (!lower_case(to).ends_with(".toml")) {
-    path /= file_stem_of(signature) + ".toml";
-    for (int number = 2; is_taken(path); ++number)
-      path.replace_filename(fmt::format("{}-{}.toml", file_stem_of(signature), number));
-  }
+  std::filesystem::path path =
+      lower_case(to).ends_with(".toml") ? std::filesystem::path(to) : free_path(to, file_stem_of(signature));
   std::error_code error;
   if (path.has_parent_path()) std::filesystem::create_directories(path.parent_path(), error);
   if (error) throw InputError(fmt::format("--to {}: cannot be created: {}", to, error.message()));
   return path;
-}
-
-/// Returns the line that names the description, as seen from the test. A known server keeps its name.
-std::string line_of_extends(const std::string& description, const std::filesystem::path& test) {
-  if (description.empty()) return "";
-  std::string name = description;
-  if (is_taken(description)) {
-    const std::filesystem::path whole = std::filesystem::absolute(description);
-    name = std::filesystem::proximate(whole.parent_path(), std::filesystem::absolute(test).parent_path()) /
-           whole.filename();
-  }
-  return fmt::format("extends = {}\n", scenario::toml_string(name));
-}
-
-std::string as_comment(const std::string& sentence) {
-  std::string text = "# ";
-  for (const char letter : report::wrapped(printable(sentence), 0, 100))
-    text += letter == '\n' ? "\n# " : std::string(1, letter);
-  return text + '\n';
 }
 
 class Keeper {
@@ -137,8 +116,26 @@ class Keeper {
     const std::string text = fmt::format(
         "{}\n{}{}", comment, line_of_extends(options_.description, path_),
         questions::regression_test(failure_, bug_, description_ ? &*description_ : nullptr, runs));
-    if (const std::string why = replace_file(path_, text); !why.empty())
-      throw CannotRun(fmt::format("cannot write {}: {}", path_.string(), why));
+    write_scenario(path_, text);
+  }
+
+  /// A shrunk test has just enough load to show its bug, so a larger limit in the program would hide that.
+  void write_unshrunk() {
+    if (!original_ || bug_.signature.empty()) return;
+    unshrunk_ = free_path(path_.parent_path(), path_.stem().string() + "_unshrunk");
+    write_scenario(
+        unshrunk_,
+        fmt::format("{}\n{}{}",
+                    as_comment(fmt::format("The scenario that found the bug of {}. Only that bug fails here.",
+                                           path_.filename().string())),
+                    line_of_extends(options_.description, unshrunk_),
+                    questions::unshrunk_test(*original_, bug_, description_ ? &*description_ : nullptr)));
+    print(fmt::format("created {}, the scenario that found the bug\n", unshrunk_.string()));
+  }
+
+  void tell_command() const {
+    print("to run it: " + command_to_run(path_) + (unshrunk_.empty() ? "" : ' ' + shell_file(unshrunk_)) +
+          '\n');
   }
 
   static void say(const std::string& sentence) { print(report::wrapped(sentence, 0, columns_of(1)) + '\n'); }
@@ -152,7 +149,8 @@ class Keeper {
         "{} does not fail now, so Hearsay cannot show that the test finds the bug. To see that, run the test "
         "with the program from before the fix.",
         failure_.file));
-    print("to run it: " + command_to_run(path_) + '\n');
+    write_unshrunk();
+    tell_command();
     return kInconclusive;
   }
 
@@ -172,7 +170,7 @@ class Keeper {
     return keys;
   }
 
-  void tell_result(const std::string& signature, const questions::Strength& strength) const {
+  void tell_result(const std::string& signature, const questions::Strength& strength) {
     print(fmt::format("created {}\n{} of its {} runs fail with this bug: {}\n", path_.string(),
                       strength.showing, strength.runs, signature));
     for (const auto& [other, runs] : strength.others)
@@ -189,7 +187,8 @@ class Keeper {
           "The failure differs from the description in {}, so the test keeps its own. If your fix is there, "
           "delete that from the test.",
           listed(keys, "and")));
-    print("to run it: " + command_to_run(path_) + '\n');
+    write_unshrunk();
+    tell_command();
   }
 
   const KeepOptions& options_;
@@ -198,6 +197,7 @@ class Keeper {
   std::optional<scenario::Scenario> original_;
   questions::GuardedBug bug_;
   std::filesystem::path path_;
+  std::filesystem::path unshrunk_;
   runner::LocalRunner runner_{options_.jobs};
 };
 

@@ -11,6 +11,7 @@
 #include <sstream>
 #include <system_error>
 
+#include "base/text.hpp"
 #include "cli/input/shell_command.hpp"
 #include "scenario/pattern.hpp"
 
@@ -169,6 +170,34 @@ StartedProgram program_started_by(const std::string& command, const std::string&
   for (const std::string& variable : variables) finder.assign(variable);
   finder.read(command);
   return finder.found().program.name.empty() ? StartedProgram{{command}} : finder.found();
+}
+
+std::string with_other_program(const std::string& command, const std::string& other,
+                               const std::string& folder) {
+  constexpr std::string_view kEdges = " \t\n;&|()'\"";
+  const StartedProgram started = program_started_by(command, folder, {});
+  const std::string script =
+      started.script.path.empty() ? "" : shell_word(std::filesystem::absolute(started.script.path));
+  const StartedProgram asked = program_started_by(shell_word(other) + ' ' + script, folder, {});
+  const bool is_script = !started.script.name.empty() && asked.script.name.empty();
+  const std::string& name = is_script ? started.script.name : started.program.name;
+  const std::filesystem::path file = std::filesystem::path(folder) / other;
+  const bool is_on_path = !is_script && !asked.program.path.empty() && other.find('/') == std::string::npos;
+  const std::string path =
+      !is_on_path && is_plain_file(file) ? std::filesystem::absolute(file).string() : other;
+  const std::string padded = ' ' + command + ' ';
+  for (std::size_t at = command.find(name); at != std::string::npos; at = command.find(name, at + 1)) {
+    const char before = padded[at];
+    const char after = padded[at + name.size() + 1];
+    if (kEdges.find(before) == kEdges.npos || kEdges.find(after) == kEdges.npos) continue;
+    const std::size_t quotes = before == after && (before == '"' || before == '\'') ? 1 : 0;
+    std::string changed =
+        std::string(command).replace(at - quotes, name.size() + 2 * quotes, shell_word(path));
+    if (const StartedProgram now = program_started_by(changed, folder, {});
+        (is_script ? now.script : now.program).name == path)
+      return changed;
+  }
+  return "";
 }
 
 }  // namespace hearsay::cli

@@ -26,6 +26,11 @@ bool names_a_description(const std::string& word) {
 
 bool is_installed(const std::string& program) { return !installed_file(program).empty(); }
 
+std::optional<std::string> text_of_known_server(const std::string& command) {
+  const std::string program = program_in(command).program;
+  return is_common_name(program) && is_installed(program) ? std::nullopt : known_description(command);
+}
+
 questions::Subject subject_of_description(const scenario::Scenario& scenario) {
   questions::Subject subject = questions::subject_of(scenario);
   subject.is_known_server = is_known_server(scenario.programs);
@@ -42,6 +47,13 @@ questions::Subject subject_of_file(const std::string& path, const std::vector<st
 }
 
 }  // namespace
+
+std::string description_named_by(const std::string& command) {
+  const std::string program = program_in(command).program;
+  return names_a_description(program)    ? own_or_example(program)
+         : text_of_known_server(command) ? program
+                                         : "";
+}
 
 bool names_a_program(const std::string& command) {
   const std::string program = program_in(shell_command(command)).program;
@@ -62,8 +74,7 @@ std::optional<questions::Subject> described_subject(const std::string& command,
         fmt::format("{}{}{}{}", written.before, subject.command, arguments.empty() ? "" : " ", arguments);
     return subject;
   }
-  std::optional<std::string> text;
-  if (!is_common_name(written.program) || !is_installed(written.program)) text = known_description(command);
+  std::optional<std::string> text = text_of_known_server(command);
   if (!text && is_plain_node(command)) text = plain_description(command);
   if (!text) return {};
   return subject_of_description(runner::load_text(*text, written.program, settings));

@@ -19,6 +19,9 @@ namespace hearsay::cli {
 std::optional<questions::Subject> described_subject(const std::string& command,
                                                     const std::vector<std::string>& settings);
 
+/// Returns the file or the known server that a command begins with. It is empty for any other command.
+std::string description_named_by(const std::string& command);
+
 /// Whether a command begins with a program that exists, or with the name of a scenario file.
 bool names_a_program(const std::string& command);
 

@@ -39,9 +39,19 @@ std::string cut_details(std::string& line) {
   return parsed.is_discarded() ? details : parsed.empty() ? "" : parsed.dump();
 }
 
+/// A program may report only the assertions that fail. After its fix, it then writes none.
+bool guards_an_assertion(const scenario::Scenario& scenario) {
+  const scenario::Expectation* const own = scenario::expectation_on(kViolations, scenario);
+  return scenario::is_regression_test(scenario) && own != nullptr &&
+         own->source == scenario::Expectation::Source::written;
+}
+
 class Assertions final : public Check {
  public:
-  explicit Assertions(const Context& context) : history_(context.history), found_(context.found) {}
+  explicit Assertions(const Context& context)
+      : history_(context.history),
+        found_(context.found),
+        may_have_none_(guards_an_assertion(context.scenario)) {}
 
   void observe(const history::Record& record) override {
     const auto* line = std::get_if<history::Assertion>(&record);
@@ -62,7 +72,7 @@ class Assertions final : public Check {
   }
 
   void finish(measure::Programs& found) const override {
-    if (!has_any_) found.cannot_judge(kViolations, "no node wrote an assertion");
+    if (!has_any_ && !may_have_none_) found.cannot_judge(kViolations, "no node wrote an assertion");
     found.sometimes = sometimes_;
   }
 
@@ -127,6 +137,7 @@ class Assertions final : public Check {
 
   const history::History& history_;
   measure::Programs& found_;
+  bool may_have_none_;
   std::set<std::string> messages_;  // of those that are broken
   std::map<std::string, bool> sometimes_;
   bool has_any_ = false;

@@ -63,12 +63,19 @@ void Beliefs::set_paused(NodeId node, bool is_paused, Tick now) {
   if (std::exchange(nodes_[node].is_paused, is_paused) == is_paused) return;
   if (is_paused) {
     nodes_[node].paused = now;
+    nodes_[node].is_unnoticed = true;
     ++hindrances_;
     return end_merge(now);
   }
   --hindrances_;
+  end_unnoticed_pause(node, now);
   nodes_[node].back = now;
   healed(fmt::format("the pause of node {} ended", node), now);
+}
+
+void Beliefs::end_unnoticed_pause(NodeId node, Tick now) {
+  if (std::exchange(nodes_[node].is_unnoticed, false) && !are_partial_)
+    unnoticed_pauses_.add(now - nodes_[node].paused);
 }
 
 void Beliefs::set_cut(NodeId one, NodeId other, bool is_cut, Tick now) {
@@ -134,6 +141,7 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
   between.declared = now;
   could_return_ |= !are_partial_ && !nodes_[about].runs;
   ++deaths_;
+  end_unnoticed_pause(about, now);
   nodes_[about].last_to_see = node;
   if (is_excused(node, about, now)) return;
   if (++false_deaths_ == 1) first_false_death_ = {node, about, now};

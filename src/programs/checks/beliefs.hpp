@@ -24,6 +24,8 @@ inline constexpr std::string_view kFalseDeaths = "false_deaths";
 inline constexpr std::string_view kMistaken = "mistaken";
 inline constexpr std::string_view kReturns = "returns";
 inline constexpr std::string_view kDeaths = "declared_deaths";
+/// The time from the start of a pause until some node marks the paused one as dead, or until the pause ends.
+inline constexpr std::string_view kUnnoticedPause = "unnoticed_pause";
 
 class Beliefs {
  public:
@@ -120,6 +122,7 @@ class Beliefs {
     Tick evicted = kNever;              // since when it no longer lists itself
     Tick paused = kLongAgo;             // when its last pause began
     std::optional<Case> of_awake = {};  // the wait until all had seen it but paused nodes
+    bool is_unnoticed = false;          // It is paused, and no node has marked it as dead yet.
 
     bool is_leaving() const { return runs && left != kNever; }
     bool watches() const { return is_ready && !is_paused && !is_leaving(); }
@@ -165,6 +168,7 @@ class Beliefs {
   void find_parts();
   void healed(const std::string& cause, Tick now);
   void end_merge(Tick now);
+  void end_unnoticed_pause(NodeId node, Tick now);
   static void add(Case wait, bool is_broken_off, measure::Tally& times, std::optional<Case>& longest);
   measure::Finding mistake_about(NodeId about, const std::vector<NodeId>& nodes,
                                  const history::Outages& outages, Tick end, Tick calm_since) const;
@@ -190,6 +194,7 @@ class Beliefs {
   std::optional<Case> merge_;  // since the last healing
   Waits waits_;
   std::int64_t deaths_ = 0;
+  measure::Tally unnoticed_pauses_;
   std::int64_t returns_ = 0;
   bool could_return_ = false;  // Some node has seen another one dead while that was down.
   std::int64_t false_deaths_ = 0;

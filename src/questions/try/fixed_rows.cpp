@@ -29,13 +29,6 @@ namespace {
 
 using TestEnd = record::Test::End;
 
-/// In real time: how long a version may take. A program that gossips rarely needs longer under loss.
-Duration deadline_for(const measure::Outcome& calm) {
-  const auto slowest = measure::latency(measure::summarize(calm), 1);
-  return std::clamp<Duration>(4 * slowest.value_or(0) / kSecond * kSecond, kUsualDeadline,
-                              4 * kUsualDeadline);
-}
-
 /// Whether the nodes sent messages, but the faults hit none. The extra rows are long, and their faults may
 /// repeat: they cannot be aimed.
 bool misses(const Row& row, const TestResult& result) {
@@ -110,6 +103,7 @@ std::optional<std::vector<Row>> FixedRows::begin() {
   rows = fixed_rows(seen, tester_.plan.seed);
   plan(rows);
   if (const auto death = std::ranges::find(rows, kDeadNode, &Row::name); death != rows.end()) death_ = *death;
+  slow_membership_.plan(rows);
   keep_chosen(rows);
   if (trial_.has_virtual_time && is_slow_) tester_.confirmer.raise_quiet(2 * kUsualDeadline);
   for (Row& row : rows) {
@@ -135,10 +129,8 @@ std::optional<std::vector<Row>> FixedRows::begin() {
 /// A poll shows a change half a period late, on average.
 void FixedRows::note_detection(const TestResult& result) {
   death_.reset();
-  if (const auto times = result.found().tally_of(checks::kDetection);
-      times && times->count > 0 && times->greatest != kNever)
-    tester_.detection =
-        std::max(times->greatest - scenario::period_of_members(subject_.file) / 2, times->greatest / 2);
+  if (const std::optional<Duration> time = result.longest(checks::kDetection))
+    tester_.detection = std::max(*time - scenario::period_of_members(subject_.file) / 2, *time / 2);
 }
 
 /// Half of that time after the death, the node has been silent for a while, but is not yet believed dead.
@@ -329,6 +321,7 @@ record::Test FixedRows::judge(Confirmed run) {
   record::Test test = {TestEnd::flawed};
   if (!last.fails()) {
     test = judge_held(run);
+    slow_membership_.look_at(run);
   } else if (run.end == Confirmed::End::still_mending) {
     test = {row.only_warns ? TestEnd::untested : TestEnd::undecided,
             fmt::format("not tested: after {} without faults, nodes were still catching up",

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "questions/try/slow_membership.hpp"
 #include "questions/try/tester.hpp"
 #include "runner/progress.hpp"
 
@@ -50,6 +51,7 @@ class FixedRows {
   Trial& trial_;
   const Subject& subject_;
   Recorder& recorder_ = tester_.recorder;
+  SlowMembership slow_membership_{tester_};
   std::uint64_t work_ = 0;
   std::optional<Row> death_;  // This test measures the detection, and has not run yet.
   bool is_slow_ = false;      // Even without faults, the nodes agree only after a longer wait.

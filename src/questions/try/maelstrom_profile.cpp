@@ -57,6 +57,7 @@ std::vector<Row> rows_of_maelstrom(const Subject& subject, std::uint64_t seed) {
                        std::vector<Step> steps = {}) -> search::TestCase& {
     rows.push_back({std::string(name), about, blank});
     rows.back().test.steps = std::move(steps);
+    if (name != kMixed) rows.back().suite = Row::Suite::both;
     return rows.back().test;
   };
   search::TestCase& calm = add(kCalm, "The cluster runs undisturbed.");

@@ -50,13 +50,13 @@ struct OutageTest {
 constexpr auto kOutageTests = std::to_array<OutageTest>({
     {"leave", "leave", "stop", Who::any_mortal, kEarly, 0, 30 * kSecond,
      "One node is asked to leave, and stays away."},
-    {"dead machine", "dead machine", "power-off", Who::last_mortal, kEarly, 0, 30 * kSecond,
+    {kDeadMachine, "dead machine", "power-off", Who::last_mortal, kEarly, 0, 30 * kSecond,
      "The last machine loses power permanently, and stops responding."},
     {"quick restart", "restart", "kill", Who::last, kEarly, 1, 15 * kSecond,
      "The last node is killed, and is back after a second."},
     {"double restart", "restart", "kill", Who::last_two, kEarly, 1, 15 * kSecond,
      "The last two nodes are killed, and are back after a second."},
-    {"late restart", "restart", "kill", Who::last, kLate, 1, 45 * kSecond,
+    {kLateRestart, "restart", "kill", Who::last, kLate, 1, 45 * kSecond,
      "The last node is killed after a long uptime, and is back after a second."},
     {"seed restart", "restart", "stop", Who::first, kEarly, 10, 30 * kSecond,
      "The first node is stopped, and restarts with its data directory."},
@@ -151,6 +151,7 @@ struct OutageRows {
     row.may_not_apply = true;
     row.is_extra = test.back != Back::as_before;
     row.races_detection = test.then != Then::nothing;
+    if (test.name == kDeadMachine) row.suite = Row::Suite::both;
     return row;
   }
 };

@@ -64,6 +64,12 @@ search::Step drawn_step(std::string_view way, const search::TestCase& test, cons
                                       at);
 }
 
+Duration deadline_for(const measure::Outcome& calm) {
+  const auto slowest = measure::latency(measure::summarize(calm), 1);
+  return std::clamp<Duration>(4 * slowest.value_or(0) / kSecond * kSecond, kUsualDeadline,
+                              4 * kUsualDeadline);
+}
+
 std::string noun_of(const search::Step& step) {
   return step.drawing == nullptr ? step.kind : std::string(step.drawing->noun);
 }
@@ -122,6 +128,12 @@ bool TestResult::is_judged() const {
   };
   return !lacks_verdict() &&
          (!found().traffic.services.empty() || std::ranges::any_of(checks::figures(), has_seen_a_state));
+}
+
+std::optional<Duration> TestResult::longest(std::string_view figure) const {
+  const std::optional<measure::Tally> times = found().tally_of(figure);
+  return times && times->count > 0 && times->greatest != kNever ? std::optional(times->greatest)
+                                                                : std::nullopt;
 }
 
 bool TestResult::has_judged_versions() const {

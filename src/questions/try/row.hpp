@@ -24,6 +24,13 @@ inline constexpr std::string_view kHalfAttached =
     "half attached";  ///< a fixed row in which no node need be missed
 inline constexpr std::string_view kDeadNode =
     "dead node";  ///< This test measures how soon nodes detect a kill.
+inline constexpr std::string_view kDeadMachine = "dead machine";
+inline constexpr std::string_view kFrozenNode = "frozen node";
+inline constexpr std::string_view kLateRestart = "late restart";
+
+/// The times in the tests of servers suit a cluster that detects a dead machine within this time.
+inline constexpr Duration kUsualDetection = 8 * kSecond;
+
 inline constexpr std::string_view kCalm = "calm";
 inline constexpr std::string_view kSearch = record::kGenerated;
 inline constexpr std::string_view kShrinking =
@@ -47,6 +54,10 @@ struct Row {
       false;  ///< Its last step must come before the nodes detect the death in its first one.
   bool times_actions = false;  ///< It shows nothing unless it judges a bound.
 
+  /// Whether it belongs to `try`, to the standard suite of `check`, or to both.
+  enum class Suite : std::uint8_t { of_try, both, standard } suite = Suite::of_try;
+  bool precedes_detection = false;  ///< Its faults must end before the nodes detect them.
+
   Duration quiet() const { return test.quiet.value_or(kUsualQuiet); }
 
   /// Whether it is one of the fixed tests. The search and the minimizer make the others.
@@ -67,6 +78,9 @@ search::TestCase blank_test(const Subject& subject, std::uint64_t seed);
 /// A step of this way for a fixed row. The seed chooses its nodes.
 search::Step drawn_step(std::string_view way, const search::TestCase& test, const Subject& subject,
                         Duration at, Duration length);
+
+/// How long a version may take under faults. A program that gossips rarely needs longer.
+Duration deadline_for(const measure::Outcome& calm);
 
 /// For sentences: "a one-way partition".
 std::string noun_of(const search::Step& step);
@@ -97,6 +111,9 @@ struct TestResult {
 
   /// Whether the run should have judged more: it was cut short, or nodes that were up gave no answers.
   bool lacks_verdict() const;
+
+  /// The longest time of such a figure. It is empty if the run shows none, or if one has no end.
+  std::optional<Duration> longest(std::string_view figure) const;
 
   /// Whether an acknowledged version did not reach all nodes. For some programs that is no failure.
   bool loses_versions() const;

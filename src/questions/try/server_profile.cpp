@@ -55,9 +55,11 @@ class ServerRows {
     add("partition",
         is_one ? "Nothing reaches one node for about a minute."
                : "The cluster is split in two for about a minute.",
-        minute_, cut("split", kSecond, minute_));
+        minute_, cut("split", kSecond, minute_))
+        .suite = Row::Suite::both;
     add("loss", "One in five datagrams, TCP packets or HTTP requests is dropped.", kHalfMinute,
-        {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)});
+        {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)})
+        .suite = Row::Suite::both;
     if (!is_one) add_faults_on_nodes();
     if (subject_.is_map()) add_rows_of_maps();
     for (Row& row : rows_) row.is_early = true;
@@ -95,6 +97,7 @@ class ServerRows {
           0)
           .is_extra = true;
     if (blank_.nodes > 1) add_repeats();
+    std::ranges::move(mechanism_tests(subject_, blank_, members_), std::back_inserter(rows_));
     std::ranges::stable_sort(rows_, {},
                              [](const Row& row) { return std::ranges::find(kOrderOfTests, row.name); });
     // All fixed rows share one calm run, so it costs little to hold each against it.
@@ -136,7 +139,7 @@ class ServerRows {
           kHalfMinute,
           {step_of("outage", "kill", keep + "every = \"9s\"\nlimit = 3", 3 * kSecond + kMillisecond,
                    2 * kSecond)});
-    add("frozen node", "One node is paused for half a minute.", kHalfMinute,
+    add(kFrozenNode, "One node is paused for half a minute.", kHalfMinute,
         {step_of("freeze", "pause", any_node_, kSecond, kHalfMinute)});
   }
 
@@ -162,6 +165,7 @@ class ServerRows {
     with_keys(add("old values",
                   "One node is cut off for two minutes, and keeps values that the others replace.",
                   40 * kSecond, cut("alone", 20 * kSecond, 2 * minute_), 120));
+    rows_.back().suite = Row::Suite::both;
     if (!subject_.has_one_process())
       with_keys(add("wrong clock", "The wall clock of one node is set back.", kMinute,
                     {step_of("step", "skew", any_node_ + "\nstep = \"-90s\"", kSecond)}, 120));
@@ -184,6 +188,7 @@ class ServerRows {
         : scenario::has_jobs(subject_.file.programs)
             ? "a job may need all nodes from the start"
             : "\"setup\" forms the cluster only once; \"join\" in [nodes] would bring a late node in";
+    rows_.back().suite = Row::Suite::both;
     change("rolling restart", "One node after the other is stopped, and starts again.",
            drawn_step("rolling restart", blank_, subject_, kEarly, 0),
            kEarly + 7 * kSecond * blank_.nodes + 20 * kSecond);

@@ -25,4 +25,8 @@ std::vector<Row> outage_tests(const Subject& subject, const search::TestCase& bl
                               const std::vector<NodeId>& members);
 std::vector<Row> action_tests(const Subject& subject, const search::TestCase& blank);
 
+/// Returns the tests that only the standard suite has. Those that do not fit the server say why.
+std::vector<Row> mechanism_tests(const Subject& subject, const search::TestCase& blank,
+                                 const std::vector<NodeId>& members);
+
 }  // namespace hearsay::questions

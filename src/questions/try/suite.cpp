@@ -40,16 +40,25 @@ std::string why_left_out(const Row& row, const scenario::Scenario& file) {
              : "";
 }
 
-}  // namespace
-
-std::vector<Row> fixed_rows(const Subject& subject, std::uint64_t seed) {
+std::vector<Row> rows_without(Row::Suite other, const Subject& subject, std::uint64_t seed) {
   std::vector<Row> rows = subject.profile().fixed_rows(subject, seed);
+  std::erase_if(rows, [other](const Row& row) { return row.suite == other; });
   if (!subject.from.empty()) add_both_releases(rows, subject);
   for (Row& row : rows) {
     if (row.why_not.empty()) row.why_not = why_left_out(row, subject.file);
     if (subject.server()) wait_for_bounds(row, subject.file);
   }
   return rows;
+}
+
+}  // namespace
+
+std::vector<Row> fixed_rows(const Subject& subject, std::uint64_t seed) {
+  return rows_without(Row::Suite::standard, subject, seed);
+}
+
+std::vector<Row> standard_rows(const Subject& subject, std::uint64_t seed) {
+  return rows_without(Row::Suite::of_try, subject, seed);
 }
 
 /// If a lost version is no failure, it only makes a run wait. A few runs still write, since that may crash a

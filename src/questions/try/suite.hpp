@@ -14,6 +14,9 @@ namespace hearsay::questions {
 /// From the easiest to the hardest. The first has no fault.
 std::vector<Row> fixed_rows(const Subject& subject, std::uint64_t seed);
 
+/// The tests of the standard suite, before their times are fitted to the program.
+std::vector<Row> standard_rows(const Subject& subject, std::uint64_t seed);
+
 /// What the search may draw. Without `ports`, no step aims at a protocol or a port.
 search::Menu menu_of(const Subject& subject, const search::Traffic& traffic = {});
 

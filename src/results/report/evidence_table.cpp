@@ -18,6 +18,7 @@
 #include "results/report/masking.hpp"
 #include "results/report/result_tables.hpp"
 #include "scenario/secrets.hpp"
+#include "scenario/stretch.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -104,6 +105,14 @@ std::string description_of_run(scenario::Fault rule, const Evidence& fault, cons
   return description() + (chosen.empty() ? "" : " It chose, in this order: " + chosen + '.');
 }
 
+std::string description_of_runs(const scenario::Fault& rule, const Result& result) {
+  const Duration longest =
+      scenario::longest_stretch(rule.name, result.scenario, result.outcome.seed, result.outcome.runs);
+  return faults::description_of(rule, result.scenario, false) +
+         (longest == 0 ? ""
+                       : fmt::format(" In some runs it lasted longer, up to {}.", format_duration(longest)));
+}
+
 bool is_on_fragments(const Evidence& fault, const scenario::Scenario& scenario) {
   const auto rule = std::ranges::find(scenario.faults, fault.name, &scenario::Fault::name);
   return rule != scenario.faults.end() && faults::Aim(*rule).takes_fragments();
@@ -153,7 +162,7 @@ std::string description_of(const Evidence& fault, const Result& result) {
   const auto rule = std::ranges::find(result.scenario.faults, fault.name, &scenario::Fault::name);
   if (rule == result.scenario.faults.end()) return "";
   const std::string text = result.outcome.runs == 1 ? description_of_run(*rule, fault, result)
-                                                    : faults::description_of(*rule, result.scenario, false);
+                                                    : description_of_runs(*rule, result);
   return rule->has("command") || rule->when
              ? Masking(scenario::secrets_of(result.scenario), Reader::people).masked(text)
              : text;

@@ -115,7 +115,9 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
     judgement.reasons.push_back(
         fmt::format("not everything was checked: the cluster could not go on, and {} came after that",
                     shown_count(outcome.programs->unjudged_steps, "step")));
-  add_faults_without_hit(scenario, outcome, judgement);
+  // A scenario that was never shrunk has faults that its bug does not need.
+  if (std::ranges::none_of(scenario.expectations, &Expectation::others_warn))
+    add_faults_without_hit(scenario, outcome, judgement);
   judgement.bugs = faults_off_their_chance(outcome);
   judgement.verdict = worst(judgement);
   return judgement;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "programs/checks/judge.hpp"
+#include "scenario/stretch.hpp"
 
 namespace hearsay::verdict {
 
@@ -17,8 +18,16 @@ bool accept_known_failures(const scenario::Scenario& scenario, const measure::Ou
   std::vector<std::vector<measure::Finding>> by_run(outcome.runs);
   for (const measure::Finding& finding : outcome.programs->findings)
     by_run.at(finding.run).push_back(finding);
-  const auto fallen = std::ranges::count_if(
-      by_run, [&](const auto& own) { return checks::judge(scenario, own).fell_at != kNever; });
+  std::uint32_t fallen = 0;
+  std::uint32_t long_runs = 0;
+  std::uint32_t whole_long_runs = 0;
+  for (std::uint32_t run = 0; run < outcome.runs; ++run) {
+    const checks::Rulings own = checks::judge(scenario, by_run[run]);
+    fallen += own.fell_at != kNever ? 1 : 0;
+    if (!scenario::is_fully_stretched(scenario.run, outcome.seed + run)) continue;
+    ++long_runs;
+    whole_long_runs += own.fell_at == kNever ? 1 : 0;
+  }
 
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
     const scenario::Expectation& expectation = scenario.expectations[i];
@@ -36,8 +45,10 @@ bool accept_known_failures(const scenario::Scenario& scenario, const measure::Ou
       judged.why += fmt::format("; a known failure has ended {} of the runs, and may hide it there", fallen);
     }
   }
-  if (std::cmp_less(fallen, outcome.runs)) return true;
-  judgement.reasons.emplace_back("a known failure has ended every run, so it may hide the bug of this test");
+  if (fallen < outcome.runs && (long_runs == 0 || whole_long_runs > 0)) return true;
+  judgement.reasons.push_back(
+      fmt::format("a known failure has ended every run{}, so it may hide the bug of this test",
+                  fallen < outcome.runs ? " with long faults" : ""));
   return false;
 }
 

@@ -237,6 +237,8 @@ struct ExpectKeys : KeysOfTable {
   TypedKey<std::string> severity =
       add("severity", choice({"fail", "warn"}),
           {"fail: the run fails if this does not hold; warn: it only warns", "fail"});
+  TypedKey<std::string> others = add("others", choice({"fail", "warn"}),
+                                     {"with \"absent\": warn lets only that signature fail the run", "fail"});
   DeclaredKey confidence = add("confidence", "", {.is_retired = true});
   DeclaredKey indifference = add("indifference", "", {.is_retired = true});
 };

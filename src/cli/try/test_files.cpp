@@ -1,0 +1,105 @@
+#include "cli/try/test_files.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "base/errors.hpp"
+#include "base/rounded.hpp"
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "cli/input/arguments.hpp"
+#include "cli/input/load.hpp"
+#include "cli/output/scenario_file.hpp"
+#include "cli/print.hpp"
+#include "cli/try/described.hpp"
+#include "questions/extension.hpp"
+#include "questions/try/standard.hpp"
+#include "questions/try/suite.hpp"
+#include "results/report/layout.hpp"
+#include "results/report/table.hpp"
+#include "runner/local.hpp"
+#include "scenario/toml.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+std::string file_of_test(const questions::Row& row) {
+  std::string name = row.name;
+  std::ranges::replace(name, ' ', '-');
+  return name + ".toml";
+}
+
+std::string remark_on_test(const questions::StandardTest& test) {
+  std::vector<std::string> parts;
+  if (!test.row.why_not.empty()) parts.push_back("left out: " + test.row.why_not);
+  if (!test.failures.empty()) parts.push_back(fmt::format("fails today: {}", fmt::join(test.failures, "; ")));
+  if (parts.empty()) parts.push_back(test.row.about);
+  return printable(fmt::format("{}", fmt::join(parts, "; it ")));
+}
+
+std::string overview_of(const questions::StandardSuite& suite) {
+  report::Table table({{"", report::Align::left}, {"", report::Align::left}, {"", report::Align::left}});
+  bool has_failures = false;
+  for (const questions::StandardTest& test : suite.tests) {
+    table.add({!test.row.why_not.empty() ? "-"
+               : test.failures.empty()   ? "✓"
+                                         : "!",
+               file_of_test(test.row), remark_on_test(test)});
+    has_failures |= test.row.why_not.empty() && !test.failures.empty();
+  }
+  std::string text = table.text("  ", columns_of(1)) + '\n';
+  if (suite.detection)
+    text += fmt::format("The durations fit the measured failure detection time, {}.\n",
+                        rounded_duration(*suite.detection));
+  if (has_failures)
+    text += "What fails today goes into the baseline. The check fails only if it gets worse.\n";
+  return text;
+}
+
+}  // namespace
+
+TestFiles::TestFiles(const std::string& command, const questions::Subject& subject)
+    : subject_(subject), name_(description_named_by(command)) {
+  if (!name_.empty()) description_ = load({name_}, std::vector<std::string>()).front();
+}
+
+std::string TestFiles::text_of(const questions::Row& row, const std::filesystem::path& path) const {
+  std::string whole = questions::toml_of(row, subject_);
+  if (!description_) return whole;
+  return as_comment(row.about) + line_of_extends(name_, path) +
+         questions::keys_beyond(*description_, {.rest = scenario::parse_toml(whole, row.name)},
+                                subject_.command);
+}
+
+void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::uint64_t seed) const {
+  for (const questions::Row& row : questions::standard_rows(subject_, seed))
+    if (const std::filesystem::path path = folder / file_of_test(row); is_taken(path))
+      throw InputError(path.string() + ": cannot be created: it exists already; give another folder");
+  std::error_code error;
+  std::filesystem::create_directories(folder, error);
+  if (error)
+    throw InputError(fmt::format("{}: cannot be created as a folder: {}", folder.string(), error.message()));
+
+  runner::LocalRunner runner(1);
+  const questions::StandardSuite suite = questions::standard_suite(runner, subject_, seed, progress_line());
+  std::uint64_t written = 0;
+  for (const questions::StandardTest& test : suite.tests) {
+    if (!test.row.why_not.empty()) continue;
+    const std::filesystem::path path = folder / file_of_test(test.row);
+    write_scenario(path, text_of(test.row, path));
+    ++written;
+  }
+  print(overview_of(suite));
+  if (written == 0) throw CannotRun("no scenario applies to this program, so nothing was written");
+  print(
+      fmt::format("created {0} in {1}. Measure the baseline, and commit the folder:\n  {2} --update\nThen "
+                  "check each change:\n  {2}\n",
+                  shown_count(written, "scenario"), printable(folder.string()),
+                  printable(fmt::format("{} check {} --baseline {}", program_name(), shell_file(folder),
+                                        shell_file(folder / "baseline.json")))));
+}
+
+}  // namespace hearsay::cli

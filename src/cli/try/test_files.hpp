@@ -1,0 +1,30 @@
+#pragma once
+
+// Writes tests of `try` as scenario files that extend the program's description.
+
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "questions/try/row.hpp"
+
+namespace hearsay::cli {
+
+class TestFiles {
+ public:
+  /// The user has named the subject with this command. The subject must outlive this object.
+  TestFiles(const std::string& command, const questions::Subject& subject);
+
+  /// `path` is where the file will be. It is empty if that is not known.
+  std::string text_of(const questions::Row& row, const std::filesystem::path& path) const;
+
+  /// Measures the program, writes the standard suite, and tells what to do next. It replaces no file.
+  void write_standard_suite(const std::filesystem::path& folder, std::uint64_t seed) const;
+
+ private:
+  const questions::Subject& subject_;
+  std::string name_;  // of the description
+  std::optional<scenario::Scenario> description_;
+};
+
+}  // namespace hearsay::cli

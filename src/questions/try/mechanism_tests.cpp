@@ -1,0 +1,132 @@
+// Tests in which one mechanism of gossip has to work, since the others cannot make up for it. A server that
+// lacks the mechanism may still be correct. So only a comparison with a baseline can judge them, and `try`
+// leaves them out.
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "questions/try/simple_tests.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+class MechanismRows {
+ public:
+  MechanismRows(const Subject& subject, const search::TestCase& blank, const std::vector<NodeId>& members)
+      : subject_(subject), blank_(blank), members_(members) {}
+
+  std::vector<Row> all() && {
+    add_tests_of_probes();
+    add_tests_of_news();
+    add_tests_of_restarts();
+    return std::move(rows_);
+  }
+
+ private:
+  static constexpr Duration kDetect = kUsualDetection;
+
+  void add_tests_of_probes() {
+    add("short pauses",
+        "One node is paused again and again, each time too briefly to count as dead. It must refute each "
+        "suspicion.",
+        2, {pauses(6)})
+        .precedes_detection = true;
+    add("dead links", "The last node reaches only the first one. Probes and writes must go through that one.",
+        3,
+        {search::step_of("dead links", "partition",
+                         fmt::format("between = [{}, [{}]]", last_, fmt::join(middle_, ", ")), kSecond,
+                         6 * kDetect)});
+    add("no datagrams", "No datagram reaches one node. Probes and full exchanges must use TCP.", 2,
+        {search::step_of("firewall", "drop",
+                         fmt::format("probability = \"100%\"\nprotocol = \"udp\"\nto = {}", last_), kSecond,
+                         4 * kDetect)})
+        .if_idle = "no datagrams";
+  }
+
+  void add_tests_of_news() {
+    add("missed death", "One node dies while another one is paused. That one must catch up afterwards.", 4,
+        {search::step_of("freeze", "pause", of_last_, kSecond, 9 * kDetect),
+         search::step_of("death", "kill", fmt::format("nodes = {}", mortal_.front()), 2 * kDetect)});
+    add("stale news",
+        "One node is paused until it counts as dead. Some news of that arrives long after its return, and "
+        "must be rejected.",
+        3,
+        {search::step_of("freeze", "pause", of_last_, kSecond, 5 * kDetect / 2),
+         search::step_of("late link", "delay",
+                         fmt::format("delay = \"{}s\"\noptional = true\nfrom = {}\nto = {}",
+                                     7 * kDetect / kSecond, members_.front(), middle_.front()),
+                         kSecond, 3 * kDetect / 2)},
+        kDetect);
+    add("damaged news", "One in ten datagrams is corrupted, and must be rejected.", 2,
+        {search::step_of("damage", "corrupt", "probability = \"10%\"\nprotocol = \"udp\"", kSecond,
+                         4 * kDetect)})
+        .if_idle = "no datagrams";
+    const auto leavers = mortal_.end() - (mortal_.size() > 4 ? 2 : 1);
+    add("scale down",
+        "The last nodes are asked to leave. The others must notice that, and stop calling them.", 3,
+        {search::step_of("leave", "stop",
+                         fmt::format("nodes = [{}]", fmt::join(leavers, mortal_.end(), ", ")), kEarly)},
+        14 * kDetect);
+  }
+
+  void add_tests_of_restarts() {
+    add("seed crash",
+        "The first node is killed, and is down until it counts as dead. It must find the cluster again.", 2,
+        {restart(members_.front(), kEarly, 2 * kDetect)}, kDetect);
+    add("isolated restart",
+        "One node restarts behind a partition, and takes writes. It has only what it has saved.", 2,
+        {restart(last_, 2 * kDetect, kSecond),
+         search::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", last_), 2 * kDetect,
+                         3 * kDetect)});
+    const search::Step ageing = pauses(8);
+    add("aged restart",
+        "One node refutes several suspicions, and then restarts. It must overrule what the others remember "
+        "of it.",
+        2, {ageing, restart(last_, ageing.end(blank_.nodes) + kDetect / 2, 2 * kDetect)});
+  }
+
+  search::Step pauses(std::uint64_t count) const {
+    search::Step step = search::step_of("pauses", "pause", of_last_, kSecond, 2 * kDetect / 5);
+    step.window.every = kDetect + 300 * kMillisecond;  // A round period would fall in step with timers.
+    step.limit = count;
+    return step;
+  }
+
+  static search::Step restart(NodeId node, Duration at, Duration down) {
+    return search::step_of("restart", "kill", fmt::format("nodes = {}\nstate = \"keep\"", node), at, down);
+  }
+
+  /// Clients write until so long `after` the last step.
+  Row& add(std::string_view name, const char* about, std::size_t least_members,
+           std::vector<search::Step> steps, Duration after = 0) {
+    const search::TestCase course = {.nodes = blank_.nodes, .steps = std::move(steps)};
+    Row& row = rows_.emplace_back(
+        server_test(subject_, blank_, name, about, course.steps_end() + after, course.steps, 20));
+    row.suite = Row::Suite::standard;
+    if (course.has(scenario::Effect::stops)) row.test.is_durable &= subject_.crash;
+    if (subject_.has_one_process()) row.why_not = "all nodes share one process";
+    if (members_.size() < least_members)
+      row.why_not = fmt::format("it needs at least {} members", least_members);
+    return row;
+  }
+
+  const Subject& subject_;
+  const search::TestCase& blank_;
+  const std::vector<NodeId>& members_;
+  std::vector<NodeId> mortal_ = mortal_among(members_, subject_, blank_.nodes);
+  // A cluster without such nodes leaves their tests out.
+  std::vector<NodeId> middle_ = members_.size() > 2 ? std::vector(members_.begin() + 1, members_.end() - 1)
+                                                    : std::vector{blank_.nodes};
+  NodeId last_ = members_.back();
+  std::string of_last_ = fmt::format("nodes = {}", last_);
+  std::vector<Row> rows_;
+};
+
+}  // namespace
+
+std::vector<Row> mechanism_tests(const Subject& subject, const search::TestCase& blank,
+                                 const std::vector<NodeId>& members) {
+  return MechanismRows(subject, blank, members).all();
+}
+
+}  // namespace hearsay::questions

@@ -1,0 +1,74 @@
+#include "questions/try/slow_membership.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/rounded.hpp"
+#include "programs/checks/beliefs.hpp"
+
+namespace hearsay::questions {
+
+void SlowMembership::plan(const std::vector<Row>& rows) {
+  if (const auto row = std::ranges::find(rows, kDeadMachine, &Row::name);
+      row != rows.end() && row->why_not.empty())
+    dead_machine_ = *row;
+}
+
+void SlowMembership::look_at(const Confirmed& run) {
+  if (!tester_.trial.has_virtual_time || !tester_.subject.has_members()) return;
+  if (run.row.name == kDeadMachine) note_dead_machine(run);
+  if (run.row.name == kFrozenNode) compare_with_dead_machine(run);
+  if (run.row.name == kLateRestart) try_longer_uptime(run);
+}
+
+void SlowMembership::note_dead_machine(const Confirmed& run) {
+  dead_machine_.reset();
+  detection_ = run.result.longest(checks::kDetection);
+}
+
+std::optional<Confirmed> SlowMembership::run_test(Row row) {
+  row.test.budget = tester_.budget_by_time(row);
+  if (!tester_.plan.has(row.name)) tester_.recorder.leave_uncounted(row.name);
+  return tester_.confirmer.test(row, Purpose::fixed_test);
+}
+
+/// The kernel of a frozen node still accepts connections. A few seconds may be chance.
+void SlowMembership::compare_with_dead_machine(const Confirmed& frozen) {
+  const Duration unnoticed = frozen.result.longest(checks::kUnnoticedPause).value_or(0);
+  if (unnoticed < kUsualDetection) return;
+  if (dead_machine_)
+    if (const std::optional<Confirmed> run = run_test(*dead_machine_)) note_dead_machine(*run);
+  if (detection_ && unnoticed >= 3 * *detection_)
+    tester_.warn("unnoticed-freeze", frozen,
+                 fmt::format("no node noticed a frozen node for {}, but all detect a dead machine in {}",
+                             rounded_duration(unnoticed), rounded_duration(*detection_)));
+}
+
+/// A counter that restarts at zero needs the old uptime to catch up. A detector that is slower than that
+/// hides it.
+void SlowMembership::try_longer_uptime(const Confirmed& restart) {
+  const Duration uptime = restart.row.test.steps.front().at();
+  const Duration first = restart.result.longest(checks::kMerge).value_or(0);
+  if (first < uptime / 2 && detection_.value_or(0) < uptime) return;
+  const Duration longer = 20 * uptime;
+  Row row = restart.row;
+  row.about = "The last node is killed after ten minutes, and is back after a second.";
+  row.test.steps.front().set_at(longer);
+  row.test.length = longer + 2 * detection_.value_or(kUsualDetection) / kSecond * kSecond;
+  row.test.quiet = row.quiet() + 2 * longer;
+  row.test.versions = 0;
+  row.test.expectations.clear();
+  const std::optional<Confirmed> run = run_test(std::move(row));
+  if (!run) return;
+  if (const Duration second = run->result.longest(checks::kMerge).value_or(0);
+      second >= std::max(longer / 2, 4 * first))
+    tester_.warn("slow-rejoin", *run,
+                 fmt::format("the longer a node was up, the longer it counts as dead after a restart: {} "
+                             "after an uptime of {}, and {} after {}. Does a counter start at zero again?",
+                             rounded_duration(first), rounded_duration(uptime), rounded_duration(second),
+                             rounded_duration(longer)));
+}
+
+}  // namespace hearsay::questions

@@ -1,0 +1,33 @@
+#pragma once
+
+// Warnings that need two runs: the membership ends up right in both, but far later in one of them.
+
+#include <optional>
+#include <vector>
+
+#include "questions/try/tester.hpp"
+
+namespace hearsay::questions {
+
+class SlowMembership {
+ public:
+  explicit SlowMembership(Tester& tester) : tester_(tester) {}
+
+  /// Takes all tests, also those that the user has not chosen.
+  void plan(const std::vector<Row>& rows);
+
+  /// Looks at a fixed test that has passed. If that is suspicious, it makes the second run.
+  void look_at(const Confirmed& run);
+
+ private:
+  void compare_with_dead_machine(const Confirmed& frozen);
+  void try_longer_uptime(const Confirmed& restart);
+  void note_dead_machine(const Confirmed& run);
+  std::optional<Confirmed> run_test(Row row);
+
+  Tester& tester_;
+  std::optional<Row> dead_machine_;    // It has not run yet.
+  std::optional<Duration> detection_;  // of a dead machine
+};
+
+}  // namespace hearsay::questions

@@ -1,0 +1,136 @@
+#include "questions/try/standard.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "programs/checks/beliefs.hpp"
+#include "questions/try/confirm.hpp"
+#include "questions/try/suite.hpp"
+#include "runner/interrupt.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+constexpr std::int64_t kFirstRunsOfSuite = 6;
+
+void scale_times(search::TestCase& test, double factor) {
+  const auto scaled = [factor](Duration time) {
+    const Duration unit = (factor < 0.5 ? 10 : 100) * kMillisecond;
+    return static_cast<Duration>(std::ceil(factor * static_cast<double>(time) / static_cast<double>(unit))) *
+           unit;
+  };
+  for (search::Step& step : test.steps) {
+    step.set_at(scaled(step.at())).window.every = scaled(step.window.every);
+    if (const std::optional<Duration> length = step.length()) step.set_length(scaled(*length));
+    if (step.effect == scenario::Effect::delays) {
+      const Duration delay = scaled(step.get<DurationModel>("delay").high);
+      step.set("delay", DurationModel{.low = delay, .high = delay});
+    }
+  }
+  if (test.length) test.length = scaled(*test.length);
+}
+
+void spread_writes(search::TestCase& test) {
+  const Duration end = test.length.value_or(std::max(test.writes_end(), test.steps_end()));
+  if (test.versions > 0)
+    test.interval = std::max(end / static_cast<Duration>(test.versions) / kMillisecond * kMillisecond,
+                             std::min(end, kMillisecond));
+}
+
+void drop_only_packets(Row& row) {
+  for (search::Step& step : row.test.steps)
+    if (step.drops_uniformly() && step.protocol.empty()) {
+      step.protocol = "ip";
+      row.about = "The network loses packets at random. Nodes must retransmit.";
+    }
+}
+
+class SuiteFitter {
+ public:
+  SuiteFitter(runner::Runner& runner, const Subject& subject, runner::Listener& listener)
+      : runner_(runner), subject_(subject), line_(listener), confirmer_(runner, subject, listener, false) {}
+
+  StandardSuite fit(std::uint64_t seed) && {
+    Row calm = row_among(fixed_rows(subject_, seed), kCalm);
+    calm.test.deadline = 4 * kUsualDeadline;
+    const Duration deadline = deadline_for(runner::run_once(runner_, scenario_of(calm, subject_)));
+    std::vector<Row> rows = standard_rows(subject_, seed);
+    for (Row& row : rows) {
+      row.test.expectations.clear();  // `check` compares the traffic itself.
+      row.test.deadline = deadline;
+      if (row.name == kDeadMachine && subject_.has_members()) measure_detection(row);
+    }
+    for (Row& row : rows) {
+      if (subject_.server()) fit_to_server(row);
+      spread_writes(row.test);
+      row.test.set("run", "first_runs", kFirstRunsOfSuite).is_timed = true;
+      StandardTest& test = suite_.tests.emplace_back(StandardTest{std::move(row)});
+      if (test.row.why_not.empty()) try_out(test);
+    }
+    return std::move(suite_);
+  }
+
+ private:
+  std::optional<Confirmed> run(const Row& row) {
+    line_.say_now("trying " + row.name);
+    std::optional<Confirmed> made = confirmer_.test(row, Purpose::fixed_test);
+    if (runner_.interrupted()) throw runner::Interrupted();
+    return made;
+  }
+
+  /// Takes the median of a few runs.
+  void measure_detection(Row row) {
+    std::vector<Duration> times;
+    for (int turn = 0; turn < 5; ++turn, ++row.test.seed) {
+      const std::optional<Confirmed> made = run(row);
+      const std::optional<Duration> time = made ? made->result.longest(checks::kDetection) : std::nullopt;
+      if (!time || *time == 0) break;
+      times.push_back(*time);
+    }
+    std::ranges::sort(times);
+    if (!times.empty()) suite_.detection = times[times.size() / 2];
+  }
+
+  /// A quick detector shortens only what it must not notice. The server's other timers may still be slow.
+  void fit_to_server(Row& row) const {
+    const Duration detection = suite_.detection.value_or(kUsualDetection);
+    const double factor = static_cast<double>(detection) / kUsualDetection;
+    if (factor > 1 || row.precedes_detection) scale_times(row.test, factor);
+    row.test.quiet = std::max(row.quiet(), 3 * detection / kSecond * kSecond);
+    drop_only_packets(row);
+  }
+
+  /// Of many runs, a few recover late. A longer recovery period for them is free if the usual run ends early.
+  void try_out(StandardTest& test) {
+    Row& row = test.row;
+    const std::optional<Confirmed> made = run(row);
+    if (!made) {
+      row.why_not = "its cluster could not run";
+      return;
+    }
+    const TestResult& result = made->result;
+    for (const verdict::Failure& bug : result.bugs) test.failures.push_back(bug.signature());
+    if (!row.if_idle.empty() && result.outcome.faults.front().eligible == 0)
+      row.why_not = "nodes sent each other " + row.if_idle;
+    else if (!result.judgement.reasons.empty())
+      row.why_not = result.judgement.reasons.front();
+    if (!result.bugs.empty()) return;
+    const bool ends_early = result.outcome.duration < row.busy_until() + made->row.quiet();
+    row.test.quiet = (ends_early ? 4 : 1) * made->row.quiet();
+  }
+
+  runner::Runner& runner_;
+  const Subject& subject_;
+  runner::ProgressLine line_;
+  Confirmer confirmer_;
+  StandardSuite suite_;
+};
+
+}  // namespace
+
+StandardSuite standard_suite(runner::Runner& runner, const Subject& subject, std::uint64_t seed,
+                             runner::Listener& listener) {
+  return SuiteFitter(runner, subject, listener).fit(seed);
+}
+
+}  // namespace hearsay::questions

@@ -1,0 +1,28 @@
+#pragma once
+
+// The standard suite for `check`: tests of `try`, with times that fit one program.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "questions/try/row.hpp"
+#include "runner/runner.hpp"
+
+namespace hearsay::questions {
+
+struct StandardTest {
+  Row row;                                 ///< With `why_not`, the suite leaves it out.
+  std::vector<std::string> failures = {};  ///< The signatures with which it fails today.
+};
+
+struct StandardSuite {
+  std::optional<Duration> detection = {};  ///< The nodes need so long to detect a dead machine.
+  std::vector<StandardTest> tests = {};
+};
+
+/// Measures the program, and runs each test once. Throws CannotRun if it forms no cluster, and Interrupted.
+StandardSuite standard_suite(runner::Runner& runner, const Subject& subject, std::uint64_t seed,
+                             runner::Listener& listener);
+
+}  // namespace hearsay::questions
