@@ -155,8 +155,10 @@ void leave_undecided(report::Check& check) {
   if (check.verdict == Verdict::fail) return;
   check.verdict = Verdict::inconclusive;
   check.advised_runs = 0;
+  for (verdict::Change& change : check.changes) change.unsure = false;
   check.reasons = check.result.judgement.reasons;
-  check.reasons.emplace_back("it got no further runs, since another scenario has regressed");
+  check.reasons.emplace_back(
+      "something looks worse, but it got no further runs, since another scenario has regressed");
 }
 
 }  // namespace

@@ -291,8 +291,11 @@ void tell_missing(const Baseline& baseline, const std::vector<Comparison>& all, 
           fmt::format("{} also has {}, which was not checked", options.baseline, quote(name)));
 }
 
-/// A dry run and an update name each scenario, since no results follow.
+/// A dry run and a small update name each scenario, since no results follow.
 void tell_heading_of_check(const std::vector<Comparison>& all, const CheckOptions& options) {
+  constexpr std::size_t kMostNamed = 4;
+  if (all.size() > kMostNamed && !options.dry_run && options.update)
+    return options.outputs.say_line(fmt::format("{} scenarios into {}", all.size(), options.baseline));
   if (all.size() > 1 && !options.dry_run && !options.update) {
     const std::string both = options.baseline.empty() || options.against.empty() ? "" : " and ";
     return options.outputs.say_line(

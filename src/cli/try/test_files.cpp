@@ -20,6 +20,7 @@
 #include "questions/try/suite.hpp"
 #include "results/report/layout.hpp"
 #include "results/report/table.hpp"
+#include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "scenario/toml.hpp"
 
@@ -85,6 +86,7 @@ void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::u
 
   runner::LocalRunner runner(1);
   const questions::StandardSuite suite = questions::standard_suite(runner, subject_, seed, progress_line());
+  if (runner::interrupted()) throw runner::Interrupted();
   std::uint64_t written = 0;
   for (const questions::StandardTest& test : suite.tests) {
     if (!test.row.why_not.empty()) continue;

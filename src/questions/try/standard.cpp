@@ -6,7 +6,6 @@
 #include "programs/checks/beliefs.hpp"
 #include "questions/try/confirm.hpp"
 #include "questions/try/suite.hpp"
-#include "runner/interrupt.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -72,10 +71,9 @@ class SuiteFitter {
 
  private:
   std::optional<Confirmed> run(const Row& row) {
+    if (runner_.interrupted()) return {};
     line_.say_now("trying " + row.name);
-    std::optional<Confirmed> made = confirmer_.test(row, Purpose::fixed_test);
-    if (runner_.interrupted()) throw runner::Interrupted();
-    return made;
+    return confirmer_.test(row, Purpose::fixed_test);
   }
 
   /// Takes the median of a few runs.

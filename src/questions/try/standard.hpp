@@ -21,7 +21,8 @@ struct StandardSuite {
   std::vector<StandardTest> tests = {};
 };
 
-/// Measures the program, and runs each test once. Throws CannotRun if it forms no cluster, and Interrupted.
+/// Measures the program, and runs each test once. Throws CannotRun if it forms no cluster. After an
+/// interruption, the result is not whole.
 StandardSuite standard_suite(runner::Runner& runner, const Subject& subject, std::uint64_t seed,
                              runner::Listener& listener);
 

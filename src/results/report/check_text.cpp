@@ -128,12 +128,20 @@ Table table_of(const std::vector<Change>& changes, const TextStyle& style) {
   return table;
 }
 
+/// The tables of many scenarios would not fit on a screen. The notes have each worse metric, with both
+/// values.
+bool is_brief(const Checks& checks, const TextStyle& style) {
+  constexpr std::size_t kMostTables = 4;
+  return checks.all.size() > kMostTables && !style.has_details;
+}
+
 /// The rules have decided something if a metric looks worse, but not significantly.
 std::string legend_of(const Checks& checks, const TextStyle& style) {
   const auto is_in_doubt = [](const Check& check) {
     return check.verdict == Verdict::inconclusive && std::ranges::any_of(check.changes, &Change::unsure);
   };
-  if (!style.has_details && std::ranges::none_of(checks.all, is_in_doubt)) return "";
+  if (is_brief(checks, style) || (!style.has_details && std::ranges::none_of(checks.all, is_in_doubt)))
+    return "";
   const bool has_servers = std::ranges::any_of(
       checks.all, [](const Check& check) { return scenario::never_rests(check.result.scenario); });
   return '\n' + wrapped(kLegend, 0, style.width) + '\n' + (has_servers ? legend_of_servers() : "");
@@ -157,6 +165,17 @@ std::vector<std::string> remarks_on_table(const Check& check, const TextStyle& s
   return all;
 }
 
+/// Returns the remarks that each of many scenarios has. They are shown once.
+std::vector<std::string> common_remarks(const Checks& checks, const TextStyle& style) {
+  if (!is_brief(checks, style)) return {};
+  std::vector<std::string> all = remarks_on_table(checks.all.front(), style);
+  for (const Check& check : checks.all)
+    std::erase_if(all, [own = remarks_on_table(check, style)](const std::string& each) {
+      return std::ranges::count(own, each) == 0;
+    });
+  return all;
+}
+
 std::string headline_of(const Check& check) {
   return fmt::format("{}: {} in {}", printable(check.result.scenario.name),
                      verdict::word_for(check.verdict, "no regression", "a regression", "inconclusive"),
@@ -164,6 +183,18 @@ std::string headline_of(const Check& check) {
 }
 
 std::string_view mark_of(const Check& check) { return verdict::word_for(check.verdict, "✓", "✗", "?"); }
+
+std::string list_of_scenarios(const Checks& checks) {
+  const std::vector<std::string> common = common_remarks(checks, {});
+  std::string text = "\n### Scenarios\n\n";
+  for (const std::string& note : common) text += markdown_text(note) + "\n\n";
+  for (const Check& check : checks.all) {
+    text += fmt::format("- {} {}\n", mark_of(check), markdown_text(headline_of(check)));
+    for (const std::string& note : remarks_on_table(check, {}))
+      if (std::ranges::count(common, note) == 0) text += "  - " + markdown_text(note) + '\n';
+  }
+  return text;
+}
 
 }  // namespace
 
@@ -246,11 +277,15 @@ std::string counts_in_words(const Checks& checks) {
 
 std::string to_text(const Checks& checks, const WriteContext& context) {
   const TextStyle& style = context.style;
-  std::string text = "\n";
+  const std::vector<std::string> common = common_remarks(checks, style);
+  std::string text;
+  for (const std::string& note : common) text += wrapped(note, 2, style.width) + '\n';
+  text += '\n';
   for (const Check& check : checks.all) {
     text += marked_line(check.verdict, mark_of(check), headline_of(check), style);
     for (const std::string& note : remarks_on_table(check, style))
-      text += "     " + wrapped(note, 7, style.width) + '\n';
+      if (std::ranges::count(common, note) == 0) text += "     " + wrapped(note, 7, style.width) + '\n';
+    if (is_brief(checks, style)) continue;
     if (const std::vector<Change> changes = shown_changes(check, style); !changes.empty())
       text += table_of(changes, style).text("     ", style.width);
   }
@@ -262,6 +297,7 @@ std::string to_text(const Checks& checks, const WriteContext& context) {
 std::string to_markdown(const Checks& checks, const WriteContext& context) {
   const TextStyle style = {.has_details = context.style.has_details};
   std::string text = markdown_of(context.conclusion);
+  if (is_brief(checks, style)) return text + list_of_scenarios(checks);
   for (const Check& check : checks.all) {
     text += fmt::format("\n### {} {}\n", mark_of(check), markdown_text(headline_of(check)));
     if (const std::vector<Change> changes = shown_changes(check, style); !changes.empty())

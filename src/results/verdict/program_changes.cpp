@@ -32,6 +32,14 @@ RunValues shortfalls_in(const Row& row, std::uint64_t most) {
   return values;
 }
 
+/// If many writes have exactly the latency of a quantile, fewer than its share are later. This adds them
+/// again.
+RunValues raised_to(double mean, RunValues values) {
+  const double lack = std::max(0.0, mean - mean_of_runs(values));
+  for (double& each : values) each += lack;
+  return values;
+}
+
 RunValues judged_values(RunValues values) {
   std::erase_if(values, [](double each) { return std::isnan(each); });
   return values;
@@ -84,7 +92,10 @@ class ProgramComparison {
   /// A run's value is its share of late writes: later than the baseline's quantile, or now a tenth later.
   void compare_latencies() {
     bool has_risen = false;
-    for (const auto& [quantile, old_pace] : before_.pace) {
+    for (const auto& [name, share] : kPace) {
+      const std::string quantile = name;
+      if (!before_.pace.contains(quantile)) continue;
+      const Figures::Pace& old_pace = before_.pace.at(quantile);
       const Figures::Pace& pace = now_.pace.at(quantile);
       const Change change = {.subject = "commit_latency." + quantile,
                              .of = Change::Of::latency,
@@ -94,7 +105,7 @@ class ProgramComparison {
       const bool matters = change.now > kLatencyThatMatters * change.before;
       has_risen |= matters;
       if (change.before > kLatencyThatMatters * change.now)
-        note_gain({shortfalls_in(pace.sooner, now_.versions), late},
+        note_gain({shortfalls_in(pace.sooner, now_.versions), raised_to(1 - share, late)},
                   change.before / std::max(change.now, 1.0));
       add(change, late, shortfalls_in(pace.committed, now_.versions), 1, matters);
     }

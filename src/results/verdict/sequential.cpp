@@ -79,7 +79,7 @@ double SequentialRule::visible_share(Runs first, Runs last) const {
 }
 
 std::uint32_t affordable_runs(std::uint64_t work) {
-  constexpr std::uint64_t kBudget = 3'000'000;
+  constexpr std::uint64_t kBudget = 2'400'000;
   return static_cast<std::uint32_t>(
       std::clamp<std::uint64_t>(kBudget / std::max<std::uint64_t>(work, 1), kFirstRuns, kMostRuns));
 }
