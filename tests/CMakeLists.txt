@@ -142,7 +142,7 @@ target_link_libraries(example_node PRIVATE nlohmann_json::nlohmann_json Threads:
 target_compile_options(example_node PRIVATE -O0)
 target_compile_features(example_node PRIVATE cxx_std_20)
 target_compile_definitions(${cli_tests} PRIVATE HEARSAY_EXAMPLE_NODE="$<TARGET_FILE:example_node>")
-add_dependencies(${cli_tests} hearsay example_node)
+add_dependencies(${cli_tests} hearsay example_node beacon)
 
 # Programs that the tests of the host run. No sanitizer may change their system calls.
 foreach(program cases confined ends)

@@ -96,7 +96,7 @@ TEST_F(AsTheFileSays, AResultTellsWhatAKillCost) {
               HasSubstr("node 3 lacks 5\n"));
   EXPECT_THAT(told_of("{ name = 'nap', kind = 'kill', nodes = 3, at = '0.9s', restart_after = '600ms', state "
                       "= 'keep' }, { kind = 'drop', to = 3, probability = 1, for = '1.9s' }"),
-              HasSubstr("version 1 missed only node 3, which was down for a while (fault \"nap\")"));
+              HasSubstr("node 3 was down for a while (fault \"nap\")"));
 }
 
 TEST_F(AsTheFileSays, ALaterKillDoesNotHideAPartition) {

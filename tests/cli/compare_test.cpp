@@ -168,7 +168,7 @@ TEST_F(Compare, AGateFailsIfRowsFailAnExpectationThoughNoneIsWorse) {
   };
   const Ended ended = gate("that = 'messages.sent <= 9'");
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, HasSubstr("messages.sent <= 9 does not hold: it is  "));
+  EXPECT_THAT(ended.out, HasSubstr("messages.sent <= 9 does not hold: it is 15060"));
   EXPECT_THAT(text_of(folder_.path("it.xml")), AllOf(HasSubstr("name=\"messages.sent &lt;= 9\""),
                                                      HasSubstr("<failure"), HasSubstr("nothing is worse")));
   EXPECT_EQ(gate("that = 'messages.sent <= 9', severity = 'warn'").exit_code, 0);

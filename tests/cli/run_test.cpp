@@ -22,7 +22,7 @@ using ::testing::StartsWith;
 using Json = nlohmann::json;
 
 constexpr const char* kWillFail = "[[expect]]\nthat = \"messages.sent <= 3\"\n";
-constexpr const char* kCannotTell = "[[expect]]\nthat = \"commit_rate >= 99%\"\n";
+constexpr const char* kCannotTell = "[[expect]]\nthat = \"commit_rate >= 99.999%\"\n";
 
 class RunCommand : public ::testing::Test {
  protected:

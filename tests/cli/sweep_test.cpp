@@ -56,7 +56,7 @@ class Sweep : public ::testing::Test {
 
 /// The server logs its token, and aborts.
 TEST_F(Sweep, GivesWhatCompareGivesForACrash_AndNeitherKeepsNorNeedsItsSecret) {
-  const std::string variables = folder_.write("it.env", "API_TOKEN=made-up-4711\n");
+  const std::string variables = folder_.write("it.env", "API_TOKEN=made-up-token-4711\n");
   const std::string text = "nodes.secrets.API_TOKEN = ['" + variables + R"(']
 cluster.nodes = 2
 nodes.command = 'echo ready; echo up n0; echo up n1; sleep {life}; echo fatal: $API_TOKEN; kill -ABRT $$'

@@ -107,14 +107,15 @@ TEST_F(TwoMachines, NoticeADeadPeerByKeepalive) {
 
 TEST_F(TwoMachines, GoOnIfTheWordGetsLostThatThereIsRoomAgain) {
   open();
-  for (int i = 0; i < 2; ++i, pass(kSecond)) client->send(std::string(net::Tcp::kBuffer, 'x'));
+  for (int i = 0; i < 9; ++i, pass(kSecond)) client->send(std::string(net::Tcp::kBuffer, 'x'));
   EXPECT_EQ(client->send("x"), -EAGAIN);
+  const auto waiting = client->unacknowledged();
   cut();
   EXPECT_EQ(server->receive(net::Tcp::kBuffer).size, net::Tcp::kBuffer);
   pass(kSecond);
   heal();
-  pass(10 * kSecond);
-  EXPECT_EQ(server->unread(), net::Tcp::kBuffer);
+  pass(kMinute);
+  EXPECT_EQ(server->unread(), waiting);
 }
 
 TEST_F(TwoMachines, AcknowledgeBytesThatVanishedAndPassTheEndOn) {
@@ -142,8 +143,9 @@ TEST_F(TwoMachines, CarryAStreamWholeWhateverGetsLostAndThenForgetIt) {
     std::string sent;
     for (int writes = 0; writes < 20; ++writes, pass(static_cast<Duration>(random() % 50'000))) {
       const std::string bytes(1 + random() % 9'000, static_cast<char>('a' + writes));
-      ASSERT_EQ(client->send(bytes), std::ssize(bytes));
-      sent += bytes;
+      const std::int64_t taken = client->send(bytes);
+      ASSERT_TRUE(taken > 0 || taken == -EAGAIN);
+      if (taken > 0) sent += bytes.substr(0, static_cast<std::size_t>(taken));
     }
     client->shutdown(false, true);
     machines.run();

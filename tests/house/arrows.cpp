@@ -156,7 +156,7 @@ const Arrows& designed_arrows() {
       {"theory", {"base", "scenario"}},
       {"verdict", {"base", "scenario", "measure", "checks"}},
       {"baseline", {"base", "scenario", "measure", "verdict"}},
-      {"store", {"base", "measure"}},
+      {"store", {"base", "measure", "record"}},
       {"record", {"base", "verdict"}},
       {"report", {"base", "scenario", "measure", "faults", "checks", "verdict", "record"}},
       {"page", {"base", "scenario", "measure", "faults", "engine", "report"}},

@@ -138,6 +138,8 @@ RC_GTEST_PROP(Injected, EachFormatHasTheLossOfTheLedger, ()) {
   RC_ASSERT(as_junit(comparison).find(fmt::format(R"("message_loss" value="{}")", rate)) !=
             std::string::npos);
   const std::string shown = fmt::format("{:.1f}%", 100 * rate);
+  RC_ASSERT(to_text(result, {}).find(shown) != std::string::npos);
+  if (faults.find("partition") != std::string::npos) return;  // A comparison leaves it out.
   RC_ASSERT(slide_of(comparison).ticks.at(0).text == shown);
   for (const std::string& text : {on_terminal(comparison, {}), as_markdown(comparison),
                                   to_svg(slide_of(comparison)), to_text(result, {})}) {

@@ -47,8 +47,9 @@ measure::Outcome any_outcome_of(const scenario::Scenario& scenario) {
 }
 
 RC_GTEST_PROP(StoredRows, GiveTheSameConclusion, ()) {
-  static const scenario::Scenario scenario =
-      runner::load_text("[nodes]\ncommand = 'it'\nport = 1\nmembers = { http = 'GET /', match = '.+' }", "it.toml", {});
+  static const scenario::Scenario scenario = runner::load_text(
+      "[nodes]\ncommand = 'it'\nport = 1\nmembers = { http = 'GET /', match = '.+', every = '1s' }",
+      "it.toml", {});
   store::Store store("", {"hearsay", "", "it.toml", "", 1, {{{"seed", "1"}}, {{"seed", "2"}}}},
                      store::Store::InMemory{});
   report::Comparison measured = {.rows = {}, .has_gate = true};

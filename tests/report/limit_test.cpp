@@ -66,9 +66,12 @@ TEST(LimitText, SaysWhereTheConditionHolds) {
             that + "fails up to gossip.interval = 1s, and holds from 2s on.\n");
   EXPECT_EQ(answer_to({kPass, kPass}), that + "holds at every value that was tried, from 1s to 2s.\n");
   EXPECT_EQ(answer_to({kPass, kPass, kNeither}),
-            that + "holds up to gossip.interval = 2s. At 3s it is inconclusive: more versions are needed.\n");
-  EXPECT_EQ(answer_to({kNeither, kNeither}),
-            that + "is inconclusive at every value that was tried: more versions are needed.\n");
+            that +
+                "holds up to gossip.interval = 2s. At 3s it is inconclusive: it needs more runs than the "
+                "search makes.\n");
+  EXPECT_EQ(
+      answer_to({kNeither, kNeither}),
+      that + "is inconclusive at every value that was tried: it needs more runs than the search makes.\n");
   EXPECT_EQ(
       answer_to({kFail, kPass, kPass, kFail, kPass, kFail}),
       that +

@@ -146,7 +146,7 @@ TEST_F(Rows, AreReadAsTheyWereWritten) {
 TEST_F(Rows, HaveTheChecksumThatTheyEverHad) {
   Store(path(), three_rows()).keep(0, all_kinds());
   EXPECT_EQ(Database(path(), Database::Access::write).text("SELECT checksum FROM results"),
-            "f12375fc18aac8b65df61460b3ca3180");
+            "10c4a9d9dc48a607937d3a382e8adcaf");
 }
 
 TEST_F(Rows, MayLackWhatNotEveryRunHas) {

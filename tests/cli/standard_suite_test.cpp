@@ -1,0 +1,118 @@
+// The job of "Guard CI": `init` writes a suite, and `check` is red only for a regression.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+
+#include "cli/output/program_file.hpp"
+#include "tests/cli/process.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::ContainsRegex;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class StandardJob : public ::testing::Test {
+ protected:
+  StandardJob() {
+    std::filesystem::create_symlink(std::filesystem::path(HEARSAY_PROGRAM).replace_filename("beacon"),
+                                    folder_.path("beacon"));
+    describe("0 4000");
+  }
+
+  void describe(const std::string& salt_and_timeout) const {
+    folder_.write("server.toml",
+                  "extends = '" HEARSAY_SOURCE_DIR
+                  "/tools/study/beacon/beacon.toml'\nfault = [{ kind = 'kill', nodes = '*' }]\n"
+                  "nodes.command = 'SALT={salt}{timeout} ./beacon " +
+                      salt_and_timeout + " {tries} {resend} {address} {peer}'");
+  }
+
+  Ended here(const std::vector<std::string>& words) const {
+    return hearsay(words, {.environment = {"COLUMNS=200"}, .folder = folder_.path("")});
+  }
+  Ended init() const { return here({"init", "--node=server.toml", "--with=standard", "suite"}); }
+  std::string file(const std::string& name) const { return text_of(folder_.path(name)); }
+
+  Folder folder_;
+};
+
+TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
+  EXPECT_THAT(init().out,
+              AllOf(HasSubstr("created 13 scenarios"), HasSubstr("left out: it needs at least 4 members"),
+                    HasSubstr(" check suite --baseline suite/baseline.json --update\n")));
+  EXPECT_THAT(file("suite/loss.toml"), AllOf(HasSubstr("extends = \"../server.toml\""),
+                                             HasSubstr("protocol = \"ip\""), Not(HasSubstr("command"))));
+  const auto check = [this](std::vector<std::string> words) {
+    words.insert(words.begin(), {"check", "suite/dead-machine.toml", "suite/short-pauses.toml"});
+    return here(words);
+  };
+  ASSERT_EQ(check({"--update", "--repeat=30"}).exit_code, 0);
+  describe("1 4000");
+  EXPECT_EQ(check({}).exit_code, 0);
+  describe("0 8000");
+  const Ended red = check({"--markdown=summary.md"});
+  EXPECT_EQ(red.exit_code, 1);
+  for (const std::string& text : {red.out, file("summary.md")})
+    EXPECT_THAT(text, AllOf(ContainsRegex("detection. [ |]*3[.0-9]*s[ |]*7[.0-9]*s"),
+                            HasSubstr("short pauses: no regression in 6 runs"),
+                            HasSubstr("run suite/dead-machine.toml")));
+}
+
+TEST_F(StandardJob, FitsTheFaultsToASlowDetector) {
+  describe("0 24000");
+  ASSERT_EQ(init().exit_code, 0);
+  EXPECT_THAT(file("suite/short-pauses.toml"), HasSubstr("for = \"9."));
+  EXPECT_THAT(file("suite/seed-crash.toml"), HasSubstr("restart_after = \"48s"));
+}
+
+TEST_F(StandardJob, ReplacesNoFile) {
+  std::filesystem::create_directory(folder_.path("suite"));
+  folder_.write("suite/loss.toml", "mine");
+  EXPECT_THAT(init().err, HasSubstr("suite/loss.toml: cannot be created: it exists already"));
+  EXPECT_EQ(file("suite/loss.toml"), "mine");
+  EXPECT_FALSE(std::filesystem::exists(folder_.path("suite/partition.toml")));
+}
+
+TEST_F(StandardJob, ComparesWithABareProgram) {
+  ASSERT_EQ(here({"init", "--node=server.toml", "--with=dead machine", "it.toml"}).exit_code, 0);
+  std::filesystem::permissions(folder_.write("older", "#!/bin/sh\nshift 2\nexec ./beacon 0 2000 \"$@\"\n"),
+                               std::filesystem::perms::owner_all);
+  const Ended red = here({"check", "it.toml", "--against=./older", "--set=run.first_runs=6"});
+  EXPECT_EQ(red.exit_code, 1);
+  EXPECT_THAT(red.out, ContainsRegex("detection. +1[.0-9]*s +3[.0-9]*s"));
+  EXPECT_THAT(here({"check", "it.toml", "--against=./oldest"}).err,
+              HasSubstr("there is no such program or script"));
+}
+
+TEST_F(StandardJob, OneWordReplacesTheScriptBehindAnInterpreter) {
+  folder_.write("new.sh", "");
+  const std::string old = folder_.write("old.sh", "");
+  const auto changed = [this](const char* command, const char* word) {
+    return with_other_program(command, word, folder_.path(""));
+  };
+  EXPECT_EQ(changed("A=1 sh -e new.sh {peer}", "old.sh"), "A=1 sh -e " + old + " {peer}");
+  EXPECT_EQ(changed("echo new.sh; exec env sh 'new.sh' {peer}", "old.sh"),
+            "echo new.sh; exec env sh " + old + " {peer}");
+  EXPECT_EQ(changed("sh new.sh {peer}", "bash"), "bash new.sh {peer}");
+  EXPECT_EQ(changed("IT=new; sh $IT.sh {peer}", "old.sh"), "");
+}
+
+TEST_F(StandardJob, OfTheBuiltInNodesCatchesTheLossOfFullExchanges) {
+  const auto check = [this](const char* option) {
+    return here({"check", std::string(HEARSAY_SCENARIOS) + "/resilience", "--repeat=40", option});
+  };
+  ASSERT_EQ(check("--update").exit_code, 0);
+  EXPECT_EQ(check("--quiet").exit_code, 0);
+  const Ended red = check("--set=gossip.protocol=push");
+  EXPECT_EQ(red.exit_code, 1);
+  EXPECT_THAT(red.out, AllOf(HasSubstr("partition: a regression in 40 runs\n  ✗"),
+                             HasSubstr("commit rate: 100% before")));
+}
+
+}  // namespace
+}  // namespace hearsay::cli
