@@ -256,12 +256,14 @@ TEST_F(Check, WhatIsNotSureYetIsNoPass) {
   update(kFew, "21");
   const Ended fewer = check({"--loss", "50%", "--repeat", "12"}, kFew);
   EXPECT_EQ(fewer.exit_code, 2);
+  EXPECT_THAT(fewer.out, HasSubstr("--loss 50% --repeat 21 --update"));
   EXPECT_THAT(fewer.out, AllOf(HasSubstr("it may be worse than before: commit rate"),
                                HasSubstr("commit_rate >= 85% held before the change")));
   update(kFew, "12");
   const Ended all = check({"--loss", "50%"}, kFew);
   EXPECT_EQ(all.exit_code, 2);
   EXPECT_THAT(all.out, HasSubstr("the baseline has only 12"));
+  EXPECT_THAT(all.out, HasSubstr("base.json --repeat 17 --update"));
 }
 
 TEST_F(Check, RunsThatForeignClientsMeddledWithDecideNothing) {

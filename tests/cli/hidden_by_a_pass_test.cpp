@@ -64,6 +64,11 @@ TEST_F(HiddenByAPass, ACounterThatRestartsAtZeroWarns) {
   EXPECT_THAT(tried("late restart"), AllOf(HasSubstr("\"pass\""), Not(HasSubstr("slow-rejoin"))));
 }
 
+TEST_F(HiddenByAPass, AFailureDuringTheLongUptimeCounts) {
+  describe("turn == 250 and print('BUG old'); beat(turn)");
+  EXPECT_THAT(tried("late restart"), AllOf(HasSubstr("\"fail\""), HasSubstr("BUG old")));
+}
+
 TEST_F(HiddenByAPass, ADetectorThatTrustsTheKernelWarns) {
   describe("probe = socket(); probe.settimeout(1); probe.connect(peer); heard = now");
   EXPECT_THAT(tried("frozen node"), HasSubstr("unnoticed-freeze"));

@@ -93,11 +93,14 @@ TEST_F(StandardJob, OneWordReplacesTheScriptBehindAnInterpreter) {
   folder_.write("new.sh", "");
   const std::string old = folder_.write("old.sh", "");
   const auto changed = [this](const char* command, const char* word) {
-    return with_other_program(command, word, folder_.path(""));
+    return with_other_program(command, program_started_by(command, folder_.path(""), {}), word,
+                              folder_.path(""));
   };
   EXPECT_EQ(changed("A=1 sh -e new.sh {peer}", "old.sh"), "A=1 sh -e " + old + " {peer}");
   EXPECT_EQ(changed("echo new.sh; exec env sh 'new.sh' {peer}", "old.sh"),
             "echo new.sh; exec env sh " + old + " {peer}");
+  EXPECT_EQ(changed("if true; then sh new.sh; else sh ./new.sh new.sh; fi", "old.sh"),
+            "if true; then sh " + old + "; else sh " + old + " new.sh; fi");
   EXPECT_EQ(changed("sh new.sh {peer}", "bash"), "bash new.sh {peer}");
   EXPECT_EQ(changed("IT=new; sh $IT.sh {peer}", "old.sh"), "");
 }

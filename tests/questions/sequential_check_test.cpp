@@ -71,6 +71,18 @@ TEST_F(SequentialCheck, TwiceTheDetectionTimeFailsWithinFewRuns) {
   EXPECT_LE(check.result.outcome.runs, 8U);
 }
 
+TEST_F(SequentialCheck, AnOutlierOfTheBaselineHidesNoChangeInSomeRuns) {
+  const report::Check check = checked(
+      detecting(kSecond),
+      [](std::uint64_t seed, measure::Outcome& run) {
+        run.programs.value().measure("detection").add(seed % 3 == 0 ? 2 * kSecond : kSecond);
+      },
+      50);
+  ASSERT_EQ(check.verdict, Verdict::fail);
+  EXPECT_THAT(report::change_text(*report::most_telling(check.changes)),
+              ::testing::ContainsRegex("p90 of the runs: 1.4.s before, 2s now"));
+}
+
 TEST_F(SequentialCheck, OneNewFailureIsNoPass_ButOneNewWarningIs) {
   EXPECT_EQ(checked(finding("", 0), finding("missing", 3), 50).verdict, Verdict::inconclusive);
   EXPECT_EQ(checked(finding("missing", 190), finding("missing", 3), 50).verdict, Verdict::pass);

@@ -143,14 +143,34 @@ std::string command_to_show(const Comparison& work, const CheckOptions& options)
   return program_name() + " run " + shell_file(work.scenario.file) + alone.options(true) + " --repeat 1";
 }
 
+/// Gives each option that has changed a key its value from the baseline.
+CheckOptions as_in_baseline(CheckOptions options, const Comparison& work) {
+  const questions::Keys& before = work.before.value().keys;
+  std::vector<std::string> settings;
+  for (const std::string& setting : options.overrides.set) {
+    const std::string key(trimmed(std::string_view(setting).substr(0, setting.find('='))));
+    if (!work.keys.contains(key))
+      settings.push_back(setting);
+    else if (before.contains(key))
+      settings.push_back(before.at(key) == work.keys.at(key) ? setting : key + '=' + before.at(key));
+  }
+  options.overrides.set = std::move(settings);
+  if (options.overrides.loss)
+    options.overrides.loss = before.contains(kLossKey) ? std::optional(before.at(kLossKey)) : std::nullopt;
+  return options;
+}
+
 /// Returns the command that decides an inconclusive check, and the one that accepts a worse result. The new
 /// baseline must have each seed that failed, or that failure would be new again.
-std::string steps_to_settle(const report::Checks& checks, const report::Conclusion& conclusion,
-                            const CheckOptions& options) {
+std::string steps_to_settle(const std::vector<Comparison>& all, const report::Checks& checks,
+                            const report::Conclusion& conclusion, const CheckOptions& options) {
   std::uint64_t advised = 0;
   std::uint64_t to_accept = 0;
   bool needs_baseline = false;
   bool looks_worse = false;
+  for (const Comparison& work : all)
+    if (work.before && options.repeat)
+      to_accept = std::max<std::uint64_t>({to_accept, *options.repeat, work.before->figures.runs()});
   for (const report::Check& check : checks.all) {
     advised = std::max(advised, check.advised_runs);
     needs_baseline |= check.advised_runs > 0 && check.needs_larger_baseline;
@@ -163,7 +183,10 @@ std::string steps_to_settle(const report::Checks& checks, const report::Conclusi
   const report::TextStyle style = options.outputs.style();
   std::string text;
   if (advised > 0 && conclusion.verdict != verdict::Verdict::fail) {
-    text = report::next_step("Decide", command_of(options, advised) + (needs_baseline ? " --update" : ""),
+    text = report::next_step("Decide",
+                             needs_baseline
+                                 ? command_of(as_in_baseline(options, all.front()), advised) + " --update"
+                                 : command_of(options, advised),
                              style);
     if (needs_baseline)
       text += report::remark_on_step(
@@ -201,7 +224,7 @@ int judge(const std::vector<Comparison>& all, const CheckOptions& options) {
   if (exit_code != kPass && exit_code != kInterrupted)
     told += report::next_step("Reproduce", command_of(options), style);
   if (exit_code == kFailed || exit_code == kInconclusive)
-    told += steps_to_settle(checks, conclusion, options);
+    told += steps_to_settle(all, checks, conclusion, options);
   options.outputs.say(told + report::text_of_end(conclusion, stopwatch.passed(), style));
   return worse(exit_code, options.outputs.write(report::check_formats(), checks, conclusion));
 }

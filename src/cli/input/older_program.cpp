@@ -6,11 +6,17 @@
 #include "base/text.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/program_file.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 
 namespace hearsay::cli {
 
 scenario::Scenario with_older_program(scenario::Scenario scenario, const std::string& against) {
+  if (scenario::has_containers(scenario.programs) && !scenario.programs.groups.empty())
+    throw InputError(
+        fmt::format("--against cannot replace the images of {}; measure a baseline with the older images, "
+                    "and give --baseline",
+                    scenario.file));
   const std::string folder = scenario.programs.folder;
   const std::string older = checked_command(against, folder);
   const ProgramInCommand given = program_in(older);
@@ -29,9 +35,9 @@ scenario::Scenario with_older_program(scenario::Scenario scenario, const std::st
                                  folder.empty() ? "" : " in " + folder));
   const StartedProgram own = program_started_by(scenario.programs.command, folder, {});
   for (std::string* command : scenario::commands_in(scenario)) {
-    if (command->empty() || program_started_by(*command, folder, {}) != own) continue;
-    *command = with_other_program(*command, given.program, folder);
-    if (command->empty())
+    if (std::string changed = with_other_program(*command, own, given.program, folder); !changed.empty())
+      *command = std::move(changed);
+    else if (!command->empty() && program_started_by(*command, folder, {}) == own)
       throw InputError(
           fmt::format("--against {}: Hearsay cannot tell which word of the command in {} it replaces; give "
                       "the whole older command, with its placeholders",

@@ -172,32 +172,42 @@ StartedProgram program_started_by(const std::string& command, const std::string&
   return finder.found().program.name.empty() ? StartedProgram{{command}} : finder.found();
 }
 
-std::string with_other_program(const std::string& command, const std::string& other,
+std::string with_other_program(std::string command, const StartedProgram& own, const std::string& other,
                                const std::string& folder) {
-  constexpr std::string_view kEdges = " \t\n;&|()'\"";
-  const StartedProgram started = program_started_by(command, folder, {});
-  const std::string script =
-      started.script.path.empty() ? "" : shell_word(std::filesystem::absolute(started.script.path));
-  const StartedProgram asked = program_started_by(shell_word(other) + ' ' + script, folder, {});
-  const bool is_script = !started.script.name.empty() && asked.script.name.empty();
-  const std::string& name = is_script ? started.script.name : started.program.name;
-  const std::filesystem::path file = std::filesystem::path(folder) / other;
+  namespace fs = std::filesystem;
+  static const Pattern word(R"re(([^\s;&|()'"]+))re");
+  const auto started_by = [&](const std::string& text) { return program_started_by(text, folder, {}); };
+  const StartedProgram asked = started_by(
+      shell_word(other) + ' ' + (own.script.path.empty() ? "" : shell_word(fs::absolute(own.script.path))));
+  const bool is_script = !own.script.name.empty() && asked.script.name.empty();
+  const auto part = is_script ? &StartedProgram::script : &StartedProgram::program;
   const bool is_on_path = !is_script && !asked.program.path.empty() && other.find('/') == std::string::npos;
-  const std::string path =
-      !is_on_path && is_plain_file(file) ? std::filesystem::absolute(file).string() : other;
-  const std::string padded = ' ' + command + ' ';
-  for (std::size_t at = command.find(name); at != std::string::npos; at = command.find(name, at + 1)) {
-    const char before = padded[at];
-    const char after = padded[at + name.size() + 1];
-    if (kEdges.find(before) == kEdges.npos || kEdges.find(after) == kEdges.npos) continue;
-    const std::size_t quotes = before == after && (before == '"' || before == '\'') ? 1 : 0;
-    std::string changed =
-        std::string(command).replace(at - quotes, name.size() + 2 * quotes, shell_word(path));
-    if (const StartedProgram now = program_started_by(changed, folder, {});
-        (is_script ? now.script : now.program).name == path)
-      return changed;
+  const fs::path file = fs::path(folder) / other;
+  const std::string path = !is_on_path && is_plain_file(file) ? fs::absolute(file).string() : other;
+  const auto is_own = [&](const std::string& name) {
+    std::error_code error;
+    return name == (own.*part).name ||
+           (fs::path(name).filename() == (own.*part).path.filename() &&
+            fs::equivalent((started_by(is_script ? "sh " + name : name).*part).path, (own.*part).path,
+                           error));
+  };
+  const std::string written = ' ' + command + ' ';
+  const auto words = word.all_in(written);
+  bool has_changed = false;
+  for (std::size_t i = words.size(); i-- > 0;) {
+    const auto at = static_cast<std::size_t>(words[i].data() - written.data()) - 1;
+    const std::size_t quotes =
+        written[at] == written[at + words[i].size() + 1] && (written[at] == '"' || written[at] == '\'') ? 1
+                                                                                                        : 0;
+    const std::string before = command.substr(0, at - quotes);
+    // An argument may have the program's name, too.
+    if (!is_own(std::string(words[i])) ||
+        (started_by(before.substr(before.find_last_of(";&|()\n") + 1) + shell_word(path)).*part).name != path)
+      continue;
+    command.replace(at - quotes, words[i].size() + 2 * quotes, shell_word(path));
+    has_changed = true;
   }
-  return "";
+  return has_changed ? command : "";
 }
 
 }  // namespace hearsay::cli

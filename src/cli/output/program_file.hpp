@@ -31,9 +31,9 @@ struct StartedProgram {
 StartedProgram program_started_by(const std::string& command, const std::string& folder,
                                   const std::vector<std::string>& variables);
 
-/// Returns a command that starts `other` in place of that program, or in place of its script. It is empty if
-/// the command does not spell out that name.
-std::string with_other_program(const std::string& command, const std::string& other,
+/// Returns a command that starts `other` wherever `command` starts the program `own`, or its script. It is
+/// empty if the command nowhere names that file.
+std::string with_other_program(std::string command, const StartedProgram& own, const std::string& other,
                                const std::string& folder);
 
 }  // namespace hearsay::cli

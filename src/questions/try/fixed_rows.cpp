@@ -313,6 +313,7 @@ record::Test FixedRows::judge(Confirmed run) {
   if (run.row.name == kDeadNode) note_detection(run.before_wait);
   if (trial_.has_virtual_time && !run.result.fails() && needs_aim(run.row, run.result))
     if (std::optional<Confirmed> aimed = run_aimed(run)) run = *std::move(aimed);
+  if (!run.result.fails()) slow_membership_.look_at(run);
   if (tester_.runner.interrupted()) return {};  // more time might have mended it
   const Row& row = run.row;
   const TestResult& last = run.result;
@@ -321,7 +322,6 @@ record::Test FixedRows::judge(Confirmed run) {
   record::Test test = {TestEnd::flawed};
   if (!last.fails()) {
     test = judge_held(run);
-    slow_membership_.look_at(run);
   } else if (run.end == Confirmed::End::still_mending) {
     test = {row.only_warns ? TestEnd::untested : TestEnd::undecided,
             fmt::format("not tested: after {} without faults, nodes were still catching up",

@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "base/rounded.hpp"
+#include "base/units.hpp"
 #include "programs/checks/beliefs.hpp"
+#include "programs/checks/kinds.hpp"
 
 namespace hearsay::questions {
 
@@ -16,7 +18,7 @@ void SlowMembership::plan(const std::vector<Row>& rows) {
     dead_machine_ = *row;
 }
 
-void SlowMembership::look_at(const Confirmed& run) {
+void SlowMembership::look_at(Confirmed& run) {
   if (!tester_.trial.has_virtual_time || !tester_.subject.has_members()) return;
   if (run.row.name == kDeadMachine) note_dead_machine(run);
   if (run.row.name == kFrozenNode) compare_with_dead_machine(run);
@@ -48,20 +50,30 @@ void SlowMembership::compare_with_dead_machine(const Confirmed& frozen) {
 
 /// A counter that restarts at zero needs the old uptime to catch up. A detector that is slower than that
 /// hides it.
-void SlowMembership::try_longer_uptime(const Confirmed& restart) {
+void SlowMembership::try_longer_uptime(Confirmed& restart) {
   const Duration uptime = restart.row.test.steps.front().at();
   const Duration first = restart.result.longest(checks::kMerge).value_or(0);
   if (first < uptime / 2 && detection_.value_or(0) < uptime) return;
   const Duration longer = 20 * uptime;
   Row row = restart.row;
-  row.about = "The last node is killed after ten minutes, and is back after a second.";
+  row.about = "The last node is killed after ten minutes, and restarts.";
   row.test.steps.front().set_at(longer);
-  row.test.length = longer + 2 * detection_.value_or(kUsualDetection) / kSecond * kSecond;
+  // The convergence time shows only what the others have noticed.
+  if (detection_ >= uptime / 2)
+    row.test.steps.front().set_length(2 * detection_.value_or(0) / kSecond * kSecond);
+  row.test.length = row.test.steps_end();
   row.test.quiet = row.quiet() + 2 * longer;
   row.test.versions = 0;
   row.test.expectations.clear();
-  const std::optional<Confirmed> run = run_test(std::move(row));
+  std::optional<Confirmed> run = run_test(std::move(row));
   if (!run) return;
+  if (run->result.fails()) {
+    restart = *std::move(run);
+    return;
+  }
+  // With this bound, the saved scenario shows the bug, and `keep` can guard it.
+  run->row.test.expectations = {
+      scenario::expectation_that("merge <= " + format_duration(longer / 2), {}, {}, checks::figures())};
   if (const Duration second = run->result.longest(checks::kMerge).value_or(0);
       second >= std::max(longer / 2, 4 * first))
     tester_.warn("slow-rejoin", *run,

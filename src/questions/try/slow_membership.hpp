@@ -16,12 +16,13 @@ class SlowMembership {
   /// Takes all tests, also those that the user has not chosen.
   void plan(const std::vector<Row>& rows);
 
-  /// Looks at a fixed test that has passed. If that is suspicious, it makes the second run.
-  void look_at(const Confirmed& run);
+  /// Looks at a fixed test that has passed. If that is suspicious, it makes the second run. If that one
+  /// fails, it takes the place of `run`.
+  void look_at(Confirmed& run);
 
  private:
   void compare_with_dead_machine(const Confirmed& frozen);
-  void try_longer_uptime(const Confirmed& restart);
+  void try_longer_uptime(Confirmed& restart);
   void note_dead_machine(const Confirmed& run);
   std::optional<Confirmed> run_test(Row row);
 

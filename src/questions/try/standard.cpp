@@ -63,6 +63,7 @@ class SuiteFitter {
       if (subject_.server()) fit_to_server(row);
       spread_writes(row.test);
       row.test.set("run", "first_runs", kFirstRunsOfSuite).is_timed = true;
+      if (row.test.nodes == 1) row.why_not = "it needs at least 2 nodes";
       StandardTest& test = suite_.tests.emplace_back(StandardTest{std::move(row)});
       if (test.row.why_not.empty()) try_out(test);
     }

@@ -48,12 +48,15 @@ const MetricName* metric_name_of(const Change& change) {
 }
 
 std::string plain_name(const Change& change) {
-  if (const MetricName* const names = metric_name_of(change)) return std::string(names->plain);
+  const char* const of_runs = change.is_of_slow_runs   ? ", p90 of the runs"
+                              : change.is_of_worst_run ? ", worst run"
+                                                       : "";
+  if (const MetricName* const names = metric_name_of(change)) return std::string(names->plain) + of_runs;
   const checks::Figure* const figure = checks::figure_named(change.subject);
   if (figure == nullptr || change.of == Change::Of::finding) return name(change);
   if (figure->counts_findings())
     return change.of == Change::Of::count ? change.subject + " per run" : name(change);
-  return fmt::format("{} ({}){}", figure->plain, figure->name, change.is_of_worst_run ? ", worst run" : "");
+  return fmt::format("{} ({}){}", figure->plain, figure->name, of_runs);
 }
 
 /// "-0.77 pt" or "+66%". It is empty if the two values have no such difference.

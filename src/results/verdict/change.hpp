@@ -105,6 +105,7 @@ struct Change {
 
   bool is_of_more_runs = false;  ///< The two values come from different numbers of runs.
   bool is_of_worst_run = false;  ///< The two values of a time are the longest ones, and not the medians.
+  bool is_of_slow_runs = false;  ///< Both values are the p90 of the runs.
   bool is_suspect = false;       ///< It looks worse, so more runs are worth their cost.
 
   static constexpr std::size_t kMostSeeds = 3;

@@ -45,6 +45,11 @@ RunValues judged_values(RunValues values) {
   return values;
 }
 
+double p90_of_runs(RunValues values) {
+  std::ranges::sort(values);
+  return values[values.size() * 9 / 10];
+}
+
 double variance_of_mean(const RunValues& values) {
   const double mean = mean_of_runs(values);
   double squares = 0;
@@ -183,8 +188,8 @@ class ProgramComparison {
     }
   }
 
-  /// An amount matters if its mean or its median has grown by the margin. A time shows its median, or its
-  /// worst run if only few runs are worse.
+  /// An amount matters if its median, its p90 or its mean has grown by the margin. A time shows its median,
+  /// or its worst run if only few runs are worse.
   void compare_amount(Change change, const RunValues& before, const RunValues& now, double margin,
                       bool is_judged) {
     const RunValues was = judged_values(before);
@@ -200,8 +205,14 @@ class ProgramComparison {
       note_gain({is, was, margin}, change.before / std::max(change.now, 1.0));
     const bool in_median = has_grown(median_of_runs<double>);
     Change& added =
-        add(change, before, now, margin, is_judged && (in_median || has_grown(mean_of_runs<double>)));
-    if (change.of == Change::Of::latency || (is_time && !in_median && (added.worse || added.unsure))) {
+        add(change, before, now, margin,
+            is_judged && (in_median || has_grown(p90_of_runs) || has_grown(mean_of_runs<double>)));
+    const bool in_few_runs = is_time && !in_median && (added.worse || added.unsure);
+    if (in_few_runs && std::ranges::max(is) <= margin * std::ranges::max(was)) {
+      added.before = p90_of_runs(was);
+      added.now = p90_of_runs(is);
+      added.is_of_slow_runs = true;
+    } else if (change.of == Change::Of::latency || in_few_runs) {
       added.before = std::ranges::max(was);
       added.now = std::ranges::max(is);
       added.is_of_worst_run = change.of == Change::Of::wait;
@@ -221,15 +232,17 @@ class ProgramComparison {
     constexpr std::size_t kRunsToSeeGain = 16;
     change.pairs = before_.paired ? std::min(before.size(), now.size()) : 0;
     bool is_no_worse = change.pairs == now.size();
+    RunValues worsened = now;
     for (std::size_t run = 0; run < change.pairs; ++run) {
       change.fell += now[run] > margin * before[run] ? 1 : 0;
       change.rose += before[run] > margin * now[run] ? 1 : 0;
       is_no_worse &= std::isnan(now[run]) || now[run] <= before[run];
+      if (now[run] <= before[run]) worsened[run] = 0;
     }
     if (matters && !is_no_worse) rule_.judge({judged_values(before), judged_values(now), margin}, change);
     if (change.is_traffic && now.size() < kRunsToSeeGain) change.unsure |= std::exchange(change.worse, false);
     if (change.unsure) change.runs = more_runs_than(std::min(before.size(), now.size()));
-    if (change.is_suspect) change.seeds = Change::worst_seeds(now_.seed, now);
+    if (change.is_suspect) change.seeds = Change::worst_seeds(now_.seed, change.fell > 0 ? worsened : now);
     change.is_of_more_runs = before.size() != now.size();
     return all_.emplace_back(std::move(change));
   }

@@ -58,9 +58,12 @@ void add_new_failures(const Figures& before, const scenario::Scenario& scenario,
     if (needs_no_statistics(finding)) {
       runs[signature].insert(finding.run);
     } else if (const auto change = std::ranges::find(all, signature, &Change::subject);
-               change != all.end() && !change->worse && !change->unsure) {
+               change != all.end() && !change->worse) {
+      constexpr double kEnoughFailures = 36;  // The rule needs about 20, and the rate is only an estimate.
       change->unsure = change->is_suspect = true;
-      change->runs = more_runs_than(std::min<std::size_t>(before.runs(), now.runs));
+      change->runs = std::max<std::uint64_t>(
+          more_runs_than(std::min<std::size_t>(before.runs(), now.runs)),
+          static_cast<std::uint64_t>(kEnoughFailures / std::max(change->now, 1.0 / now.runs)));
       change->seeds = {now.seed + finding.run};
     }
   }
