@@ -201,8 +201,11 @@ std::optional<NewBaseline> measure_baseline(runner::Runner& runner, const Compar
   if (const std::uint32_t most = runs.most_runs(scenarios); most > work.runs && !runs.extend_to(most))
     return {};
   const measure::Outcome& outcome = runs.outcome();
+  verdict::Judgement judgement = verdict::judge(work.scenario, outcome);
+  std::erase_if(judgement.expectations,
+                [](const verdict::Judged& each) { return each.severity == scenario::Severity::warn; });
   NewBaseline measured = {block_of(work, outcome, terms), unsound(work.scenario, outcome),
-                          report::failing_expectations(verdict::judge(work.scenario, outcome))};
+                          report::failing_expectations(judgement)};
   for (std::string& note : measured.notes)
     note.insert(0, "warning: this baseline fails its own expectation: ");
   if (measured.block.figures.pace.empty() && work.scenario.publish.versions > 0)

@@ -34,8 +34,9 @@ RunValues shortfalls_in(const Row& row, std::uint64_t most) {
 
 /// If many writes have exactly the latency of a quantile, fewer than its share are later. This adds them
 /// again.
-RunValues raised_to(double mean, RunValues values) {
-  const double lack = std::max(0.0, mean - mean_of_runs(values));
+RunValues raised_to(double mean, RunValues values, std::uint64_t versions) {
+  const auto writes = static_cast<double>(versions);
+  const double lack = std::floor(writes * std::max(0.0, mean - mean_of_runs(values))) / writes;
   for (double& each : values) each += lack;
   return values;
 }
@@ -110,7 +111,7 @@ class ProgramComparison {
       const bool matters = change.now > kLatencyThatMatters * change.before;
       has_risen |= matters;
       if (change.before > kLatencyThatMatters * change.now)
-        note_gain({shortfalls_in(pace.sooner, now_.versions), raised_to(1 - share, late)},
+        note_gain({shortfalls_in(pace.sooner, now_.versions), raised_to(1 - share, late, before_.versions)},
                   change.before / std::max(change.now, 1.0));
       add(change, late, shortfalls_in(pace.committed, now_.versions), 1, matters);
     }
