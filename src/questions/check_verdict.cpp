@@ -109,9 +109,13 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
   check.changes = changes_since(before, work.before->keys, check.result, error);
   if (asks_the_same(work.before->keys, work.keys))
     std::ranges::move(verdict::no_longer_judged(before, now), std::back_inserter(check.changes));
-  if (work.scenario.programs.server && work.before->program != terms.program && report::most_telling(check.changes) != nullptr)
- check.told.emplace_back("the upgrade of Hearsay may be the cause, since a release may correct the network of servers. To find out, check the code from before the change; if that fails too, renew the baseline with --update");
-if (std::ranges::any_of(check.changes, &verdict::Change::worse)) {
+  if (work.scenario.programs.server && work.before->program != terms.program &&
+      report::most_telling(check.changes) != nullptr)
+    check.told.emplace_back(
+        "the upgrade of Hearsay may be the cause, since a release may correct the network of servers. To "
+        "find out, check the code from before the change; if that fails too, renew the baseline with "
+        "--update");
+  if (std::ranges::any_of(check.changes, &verdict::Change::worse)) {
     check.verdict = Verdict::fail;
     return check;
   }
