@@ -169,6 +169,7 @@ std::string lacks_of_restarted_nodes(const Outcome& outcome) {
     return rounded_number(static_cast<double>(count) / outcome.runs);
   };
   std::vector<std::string> parts;
+  parts.reserve(outcome.restarted.named.size() + 1);
   for (const auto& [node, versions] : outcome.restarted.named)
     parts.push_back(fmt::format("node {} lacks {}", node, mean(versions)));
   if (outcome.restarted.of_others > 0)
