@@ -1,0 +1,40 @@
+#pragma once
+
+// The options of `hearsay check`, and the commands that it advises.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/input/arguments.hpp"
+#include "cli/input/folders.hpp"
+#include "cli/input/old_options.hpp"
+#include "cli/output/output.hpp"
+#include "questions/check.hpp"
+#include "runner/local.hpp"
+
+namespace hearsay::cli {
+
+struct CheckOptions : questions::CheckTerms, SuiteOptions {
+  Overrides overrides;
+  bool update = false;
+  std::optional<std::uint32_t> repeat;
+  std::uint32_t jobs = runner::processors();
+  bool dry_run = false;
+  bool quiet = false;
+  Outputs outputs;
+  OldOptions old;
+};
+
+/// The command that repeats the check.
+std::string command_of(const CheckOptions& options, std::uint64_t runs = 0);
+
+/// The command that shows a run of the scenario, without its seed.
+std::string command_to_show(const questions::Comparison& work, const CheckOptions& options);
+
+/// Returns the command that decides an inconclusive check, and the one that accepts a worse result. The new
+/// baseline must have each seed that failed, or that failure would be new again.
+std::string steps_to_settle(const std::vector<questions::Comparison>& all, const report::Checks& checks,
+                            const report::Conclusion& conclusion, const CheckOptions& options);
+
+}  // namespace hearsay::cli
