@@ -72,8 +72,9 @@ TEST_F(Gate, AKeptFailureFailsUntilTheDescriptionIsFixed) {
   EXPECT_EQ(here({"keep", "hearsay-failure", "--to", "tests/split.toml"}).exit_code, 64);
 
   folder_.write("it.toml", server("resents", kMembers + std::string("env.TIMEOUT = '40'\n")));
-  EXPECT_EQ(here({"run", "tests", "--repeat", "1"}).exit_code, 0);
-  EXPECT_EQ(here({"run", "tests", "--repeat", "2"}).exit_code, 1);
+  EXPECT_EQ(here({"run", "tests/split.toml", "--repeat", "1"}).exit_code, 0);
+  EXPECT_EQ(here({"run", "tests/split.toml", "--repeat", "2"}).exit_code, 1);
+  EXPECT_EQ(here({"run", "tests/split_unshrunk.toml"}).exit_code, 1);
 
   folder_.write("it.toml", server("", kMembers));
   const Ended fixed = here({"run", "tests"});

@@ -143,9 +143,13 @@ TEST_F(TwoMachines, CarryAStreamWholeWhateverGetsLostAndThenForgetIt) {
     std::string sent;
     for (int writes = 0; writes < 20; ++writes, pass(static_cast<Duration>(random() % 50'000))) {
       const std::string bytes(1 + random() % 9'000, static_cast<char>('a' + writes));
-      const std::int64_t taken = client->send(bytes);
-      ASSERT_TRUE(taken > 0 || taken == -EAGAIN);
-      if (taken > 0) sent += bytes.substr(0, static_cast<std::size_t>(taken));
+      std::string_view rest = bytes;
+      for (int waits = 0; waits < 1'000 && !rest.empty(); ++waits) {
+        rest.remove_prefix(static_cast<std::size_t>(std::max<std::int64_t>(client->send(rest), 0)));
+        if (!rest.empty()) pass(kSecond);
+      }
+      ASSERT_TRUE(rest.empty());
+      sent += bytes;
     }
     client->shutdown(false, true);
     machines.run();

@@ -8,6 +8,7 @@
 
 #include "faults/wording.hpp"
 #include "results/report/comparison.hpp"
+#include "results/report/loss_words.hpp"
 #include "results/report/slide.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/load.hpp"
@@ -137,12 +138,17 @@ RC_GTEST_PROP(Injected, EachFormatHasTheLossOfTheLedger, ()) {
   RC_ASSERT(to_csv(comparison).find("radio") != std::string::npos);
   RC_ASSERT(as_junit(comparison).find(fmt::format(R"("message_loss" value="{}")", rate)) !=
             std::string::npos);
-  const std::string shown = fmt::format("{:.1f}%", 100 * rate);
+  std::string shown = fmt::format("{:.1f}%", 100 * rate);
   RC_ASSERT(to_text(result, {}).find(shown) != std::string::npos);
-  if (faults.find("partition") != std::string::npos) return;  // A comparison leaves it out.
+  RC_ASSERT(to_text(result, {}).find("radio") != std::string::npos);
+  if (faults.find("partition") != std::string::npos) {  // A comparison leaves it out.
+    const double uncut = losses_without_cuts(result.scenario, result.outcome).begin()->second.rate().value();
+    RC_ASSERT(uncut <= rate);
+    shown = fmt::format("{:.1f}%", 100 * uncut);
+  }
   RC_ASSERT(slide_of(comparison).ticks.at(0).text == shown);
-  for (const std::string& text : {on_terminal(comparison, {}), as_markdown(comparison),
-                                  to_svg(slide_of(comparison)), to_text(result, {})}) {
+  for (const std::string& text :
+       {on_terminal(comparison, {}), as_markdown(comparison), to_svg(slide_of(comparison))}) {
     RC_ASSERT(text.find(shown) != std::string::npos);
     RC_ASSERT(text.find("radio") != std::string::npos);
   }

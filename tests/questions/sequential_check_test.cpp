@@ -68,7 +68,7 @@ TEST_F(SequentialCheck, ANaturallySlowRunIsNoAlarm) {
 TEST_F(SequentialCheck, TwiceTheDetectionTimeFailsWithinFewRuns) {
   const report::Check check = checked(detecting(kSecond), detecting(2 * kSecond), 2);
   EXPECT_EQ(check.verdict, Verdict::fail);
-  EXPECT_LE(check.result.outcome.runs, 8U);
+  EXPECT_EQ(check.result.outcome.runs, 4U);
 }
 
 TEST_F(SequentialCheck, AnOutlierOfTheBaselineHidesNoChangeInSomeRuns) {
