@@ -19,6 +19,7 @@ class MechanismRows {
     add_tests_of_probes();
     add_tests_of_news();
     add_tests_of_restarts();
+    if (!subject_.server().value().roles.empty()) add_test_of_roles();
     return std::move(rows_);
   }
 
@@ -83,6 +84,13 @@ class MechanismRows {
         "One node refutes several suspicions, and then restarts. It must overrule what the others remember "
         "of it.",
         2, {ageing, restart(last_, ageing.end(blank_.nodes) + kDetect / 2, 2 * kDetect)});
+  }
+
+  /// The first node mostly leads, and the other tests let only later ones die.
+  void add_test_of_roles() {
+    add("dead seed", "The first machine loses power permanently. Another node must take over its role.", 3,
+        {search::step_of("dead machine", "power-off", fmt::format("nodes = {}", members_.front()), kEarly)},
+        4 * kDetect);
   }
 
   search::Step pauses(std::uint64_t count) const {
