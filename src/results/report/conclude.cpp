@@ -66,6 +66,11 @@ void add_changes(const std::vector<verdict::Change>& changes, std::string_view o
   for (const verdict::Change& change : changes)
     if (change.subject != worst->subject && (worst->worse ? change.worse : change.unsure))
       texts.push_back(change_text(change));
+  constexpr std::size_t kMostNamed = 3;  // One cause often moves all metrics of traffic.
+  if (const std::size_t all = texts.size(); all > kMostNamed + 1) {
+    texts.resize(kMostNamed);
+    texts.push_back(fmt::format("and {} more metrics, which --details shows", all - kMostNamed));
+  }
   notes.push_back({.level = worst->worse ? Level::failure : Level::inconclusive,
                    .text = fmt::format("it {} worse than {}: {}. {}", worst->worse ? "is" : "may be", other,
                                        fmt::join(texts, "; "), worst_runs(*worst)),
