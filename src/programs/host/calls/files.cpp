@@ -54,6 +54,12 @@ const std::string& text_of_processors() {
   return text;
 }
 
+/// Returns a line with a UUID of version 4.
+std::string text_of_uuid(const Block& bits) {
+  return fmt::format("{:08x}-{:04x}-4{:03x}-{:04x}-{:04x}{:08x}\n", bits[0], bits[1] >> 16, bits[1] & 0xfff,
+                     0x8000 | bits[2] >> 18, bits[2] & 0xffff, bits[3]);
+}
+
 /// Most libraries empty the file of assertions when their program starts. So the file of an earlier process
 /// gets a number, and that process keeps it.
 void keep_assertions(Machine& machine, const std::string& path, int flags) {
@@ -91,6 +97,9 @@ Answer on_open(Call& call) {
     const Nanos centiseconds = call.now() / (10 * kNanosInMillisecond);
     return open_text(call, fmt::format("{}.{:02} 0.00\n", centiseconds / 100, centiseconds % 100), flags);
   }
+  if (path == "/proc/sys/kernel/random/uuid")
+    return open_text(call, text_of_uuid(call.process.draw()), flags);
+  if (path == "/proc/sys/kernel/random/boot_id") return open_text(call, text_of_uuid({1, 2, 3, 4}), flags);
   if (path == "/proc/cpuinfo") return open_text(call, text_of_processors(), flags);
   if (path.ends_with("/clocksource0/current_clocksource")) return open_text(call, "hpet\n", flags);
   if (call.machine.network != nullptr) {

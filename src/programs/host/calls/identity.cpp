@@ -14,6 +14,10 @@ namespace hearsay::host {
 namespace {
 
 constexpr pid_t kFirstLastingId = 5'000'000;  // Linux has at most 2^22 ids
+constexpr std::uint32_t kIds = 1'000'000'000;
+
+/// Hearsay is the parent of each node. With the id 1, a node would take itself for an orphan.
+constexpr pid_t kIdOfHearsay = kFirstLastingId + kIds;
 
 /// The C library cancels threads with signals of its own. Their handlers ignore a signal unless its sender is
 /// what getpid returns.
@@ -25,7 +29,8 @@ Answer on_getppid(Call& call) {
   const auto& all = call.machine.processes;
   const auto parent = std::ranges::find(all, call.process.parent(), &Process::id);
   if (parent != all.end()) return Answer::give((*parent)->shown_id);
-  return call.machine.container ? Answer::give(call.process.shown_id == 1 ? 0 : 1) : Answer::go_on();
+  if (call.machine.container) return Answer::give(call.process.shown_id == 1 ? 0 : 1);
+  return call.machine.holds_signals ? Answer::give(kIdOfHearsay) : Answer::go_on();
 }
 
 /// For calls that have only numbers as arguments, and a process id as the first one.
@@ -64,7 +69,6 @@ Answer on_prlimit(Call& call) {
 
 /// Without `holds_signals`, a signal that we send for a thread could end the very call that sends it.
 void give_lasting_id(const Machine& machine, Process& process) {
-  constexpr std::uint32_t kIds = 1'000'000'000;
   if (machine.container && !machine.container->has_init && !machine.is_client && process.parent() == 0)
     process.shown_id = 1;
   else if (machine.holds_signals && process.shown_id == process.id())
@@ -74,7 +78,7 @@ void give_lasting_id(const Machine& machine, Process& process) {
 pid_t real_id(const Machine& machine, pid_t id) {
   for (const auto& process : machine.processes)
     if (process->shown_id == id || process->shown_id == -id) return id < 0 ? -process->id() : process->id();
-  return id;
+  return id == kIdOfHearsay && !machine.container ? getpid() : id;
 }
 
 std::string real_path(const Machine& machine, const std::string& path) {

@@ -73,8 +73,14 @@ Answer on_times(Call& asked) {
 
 Answer on_sysinfo(Call& asked) {
   return read_clock(asked, [](Call& call) {
-    struct sysinfo about = {};
-    sysinfo(&about);
+    struct sysinfo real = {};
+    sysinfo(&real);
+    struct sysinfo about = {};  // The real load and the free memory would differ from run to run.
+    about.mem_unit = real.mem_unit;
+    about.totalram = real.totalram;
+    about.freeram = real.totalram / 2;
+    about.freeswap = about.totalswap = real.totalswap;
+    about.procs = 1;
     about.uptime = call.now() / kNanosInSecond;
     call.put(0, about);
     return Answer::give(0);
