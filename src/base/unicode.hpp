@@ -29,6 +29,9 @@ bool is_other_space(std::uint32_t code);
 /// escaped as in TOML (\n, \u001b), except those in `kept`.
 std::string printable(std::string_view text, std::string_view kept = "");
 
+/// Whether `printable` would leave the text as it is.
+bool is_printable(std::string_view text, std::string_view kept = {});
+
 /// `text` without spaces of any kind, tabs and line ends at its beginning.
 std::string_view after_space(std::string_view text);
 

@@ -1,8 +1,14 @@
 #include "measure/journal.hpp"
 
+#include <array>
 #include <set>
 
 namespace hearsay::measure {
+
+const char* Journal::Message::end_in_words() const {
+  constexpr std::array kEnds = {"under way", "delivered", "dropped", "failed"};
+  return kEnds.at(static_cast<std::size_t>(end));
+}
 
 std::vector<const Journal::Message*> Journal::connection_events() const {
   std::set<Tick> exchanges;  // when they began

@@ -44,6 +44,8 @@ struct Journal {
     std::vector<Version> versions = {};  ///< that it seems to tell; only a hint
     Connection connection = {};
 
+    const char* end_in_words() const;
+
     friend bool operator==(const Message&, const Message&) = default;
   };
 

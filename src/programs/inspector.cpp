@@ -54,8 +54,9 @@ bool Inspector::has_room(std::size_t& used, std::size_t more) {
 }
 
 std::uint64_t Inspector::add(Message message) {
-  if (!has_room(bytes_of_messages_,
-                sizeof message + message.body.size() + sizeof(Version) * message.versions.size()))
+  const std::size_t written =
+      (journal_ && journal_->has_packets ? 2 : 1) * message.body.size();  // as hex digits
+  if (!has_room(bytes_of_messages_, sizeof message + written + sizeof(Version) * message.versions.size()))
     return 0;
   journal_->messages.push_back(std::move(message));
   return journal_->messages.size();

@@ -68,9 +68,35 @@ measure::Outcome digested(const Run& run, const scenario::Scenario& scenario, en
   return outcome;
 }
 
-std::string shown(const measure::Journal::Message& message) {
-  return fmt::format("{} sent {} {} at {}: {}", message.from, message.to, message.type,
-                     format_duration(std::max<Tick>(message.sent, 0)), hearsay::shown(message.body, 120));
+using Messages = std::vector<measure::Journal::Message>;
+
+/// Shows the part of a message in which it differs from the `other` one.
+std::string shown(const measure::Journal::Message& message, const measure::Journal::Message& other) {
+  constexpr std::size_t kContext = 16;
+  const auto seconds = [](Tick time) { return fmt::format("{:.6f}s", static_cast<double>(time) / kSecond); };
+  const std::string head =
+      fmt::format("{} sent {} {} at {}", message.from, message.to, message.type, seconds(message.sent));
+  if (message.body == other.body)
+    return fmt::format("{}: {}{}", head, message.end_in_words(),
+                       message.ended == kNever ? "" : " at " + seconds(message.ended));
+  const auto same =
+      static_cast<std::size_t>(std::ranges::mismatch(message.body, other.body).in1 - message.body.begin());
+  const std::size_t from = same - std::min(same, kContext);
+  std::string excerpt;
+  for (const char byte : message.body.substr(from, 3 * kContext))
+    excerpt += byte >= ' ' && byte <= '~' ? std::string(1, byte)
+                                          : fmt::format("\\x{:02x}", static_cast<unsigned char>(byte));
+  return fmt::format("{}{}: {}", head, from == 0 ? "" : fmt::format(", from byte {} on", from + 1), excerpt);
+}
+
+std::string difference_between(const Messages& first, const Messages& second) {
+  const auto [one, two] = std::ranges::mismatch(first, second);
+  if (one != first.end() && two != second.end())
+    return fmt::format("Message {} is the first that differs:\n  {}\n  {}", one - first.begin() + 1,
+                       shown(*one, *two), shown(*two, *one));
+  return first.size() == second.size() ? "Their messages are the same, but their other events differ"
+                                       : fmt::format("One ends after {} messages, and the other one after {}",
+                                                     first.size(), second.size());
 }
 
 /// Events do not have the bytes of messages, and a journal does. A program is no part of Hearsay, so a
@@ -87,16 +113,11 @@ measure::Outcome checked_programs(const Run& run, const Run& again, scenario::Sc
   if (second.interrupted) return second;
   const auto& first = outcome.programs.value().journal->messages;
   const auto& other = second.programs.value().journal->messages;
-  const auto [one, two] = std::ranges::mismatch(first, other);
-  if (one == first.end() && two == other.end() && outcome.trace_digest == second.trace_digest) return outcome;
+  if (first == other && outcome.trace_digest == second.trace_digest) return outcome;
   throw CannotRun(
       fmt::format("seed {} gave two different runs, so the program depends on something that virtual time "
-                  "does not control{}",
-                  scenario.seed,
-                  one == first.end() || two == other.end()
-                      ? ""
-                      : fmt::format(". Message {} is the first that differs:\n  {}\n  {}",
-                                    one - first.begin() + 1, shown(*one), shown(*two))));
+                  "does not control. {}",
+                  scenario.seed, difference_between(first, other)));
 }
 
 }  // namespace

@@ -2,36 +2,48 @@
 
 #include <fmt/format.h>
 
-#include <array>
 #include <cstddef>
 #include <nlohmann/json.hpp>
 
 #include "base/unicode.hpp"
 
 namespace hearsay::report {
+namespace {
+
+/// Adds "hex" to the object at the end of `json`. The library would check each digit for escapes.
+void add_hex_member(std::string_view bytes, std::string& json) {
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  json.back() = ',';
+  json += R"("hex":")";
+  std::size_t at = json.size();
+  json.resize(at + 2 * bytes.size());
+  for (const char byte : bytes) {
+    json[at++] = kDigits[static_cast<unsigned char>(byte) / 16];
+    json[at++] = kDigits[static_cast<unsigned char>(byte) % 16];
+  }
+  json += "\"}";
+}
+
+}  // namespace
 
 std::string message_lines(const measure::Journal& journal, const scenario::Scenario& scenario) {
-  constexpr std::array kEnds = {"under way", "delivered", "dropped", "failed"};
   std::string text;
   for (std::size_t number = 0; const measure::Journal::Message& message : journal.messages) {
-    nlohmann::ordered_json line = {
-        {"number", ++number},   {"t_us", message.sent},
-        {"from", message.from}, {"to", message.to},
-        {"type", message.type}, {"end", kEnds.at(static_cast<std::size_t>(message.end))}};
+    nlohmann::ordered_json line = {{"number", ++number},   {"t_us", message.sent},
+                                   {"from", message.from}, {"to", message.to},
+                                   {"type", message.type}, {"end", message.end_in_words()}};
     if (message.ended != kNever) line["end_us"] = message.ended;
     if (message.fault != kGoesOn) line["fault"] = scenario.faults.at(message.fault - 1U).name;
     if (message.is_copy) line["copy"] = true;
     if (message.connection.is_event()) line["connection"] = message.connection.verb();
-    if (!journal.has_packets) {
+    const bool is_binary = journal.has_packets && !is_printable(message.body, "\r\n\t");
+    if (!journal.has_packets)
       line["body"] = nlohmann::ordered_json::parse(message.body, nullptr, false);
-    } else if (printable(message.body, "\r\n\t") == message.body) {
+    else if (!is_binary)
       line["text"] = message.body;
-    } else {
-      std::string hex;
-      for (const char byte : message.body) hex += fmt::format("{:02x}", static_cast<unsigned char>(byte));
-      line["hex"] = hex;
-    }
-    text += line.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
+    text += line.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+    if (is_binary) add_hex_member(message.body, text);
+    text += '\n';
   }
   return text;
 }
