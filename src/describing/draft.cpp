@@ -271,11 +271,12 @@ Drafted draft_description(runner::Runner& runner, const std::string& command,
       draft.seen.end.empty() && draft.nodes_in_process == 0
           ? tried_requests(draft.programs, draft.seen, port_of(draft), why_not, false)
           : guessed_requests(draft.seen, port_of(draft));
-  const bool is_silent = draft.seen.end.empty() && draft.nodes_in_process == 0 && !draft.seen.talks;
-  return {
-      text_of(draft, requests, alone, names),
-      (is_silent ? "three nodes sent each other nothing, so the command may not name their peers\n" : "") +
-          requests.remarks};
+  const std::string trouble =
+      draft.nodes_in_process > 0 ? ""
+      : !draft.seen.end.empty()  ? fmt::format("with three nodes, {}\n", printable(draft.seen.end))
+      : !draft.seen.talks ? "three nodes sent each other nothing, so the command may not name their peers\n"
+                          : "";
+  return {text_of(draft, requests, alone, names), trouble + requests.remarks};
 }
 
 }  // namespace hearsay::describing

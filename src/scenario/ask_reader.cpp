@@ -147,6 +147,7 @@ class AskReader {
     if (is_effect_ && ask_.every == 0) ask_.every = (ask_.form == Ask::Form::run ? 500 : 100) * kMillisecond;
     if (ask_.form == Ask::Form::wire)
       ask_.shows_own = false;  // the write of a client never passes the network
+    ask_.has_default_match = ask_.match.empty();
     if (ask_.match.empty() && (!ask_.jq.empty() || key_ == "identity")) {
       ask_.match = R"(^\s*(\S(?:.*\S)?))";
       ask_.needs_truth = !watches() && key_ != "agree";

@@ -35,9 +35,10 @@ struct Ask {
   std::string gone = {};   ///< of `members`: a pattern for lines which say that a node is dead
   Duration every = 0;      ///< ask again and again: each answer is the whole state; 0: follow one answer
   Location where = {};
-  std::uint16_t port = 0;         ///< of http and send; 0: that of the server
-  bool on_first = false;          ///< of `setup` and `write`: only node 0 is asked
-  bool has_keys = false;          ///< of the `read` of a map: its pattern finds a key before each version
+  std::uint16_t port = 0;  ///< of http and send; 0: that of the server
+  bool on_first = false;   ///< of `setup` and `write`: only node 0 is asked
+  bool has_keys = false;   ///< of the `read` of a map: its pattern finds a key before each version
+  bool has_default_match = false;
   bool takes_any_number = false;  ///< of `read`: its pattern may also find numbers that are no versions
   std::map<std::string, std::string> headers = {};  ///< of http, with placeholders
   std::optional<std::string> json = {};             ///< a pointer to the part of the answer that counts

@@ -245,15 +245,19 @@ std::string Watcher::doubt_of_gone() const {
 
 std::string Watcher::why_nothing(std::string_view wanted) const {
   const auto& [own, match, gone, list] = all_ways_.front();
-  const std::string pattern =
-      own.jq.empty() || last_found_.empty()
-          ? fmt::format("the pattern of {} in [nodes], '{}',", quote(key_), shortened(own.match))
-          : fmt::format("{} in [nodes]", quote(key_));
+  const std::string pattern = own.jq.empty() || last_found_.empty()
+                                  ? fmt::format("the {} of {} in [nodes], '{}',",
+                                                own.has_default_match ? "default \"match\"" : "pattern",
+                                                quote(key_), shortened(own.match))
+                                  : fmt::format("{} in [nodes]", quote(key_));
   if (std::ranges::any_of(nodes_, [](const Watched& each) { return !each.failure.empty(); }))
     return last_failure_;
   if (!last_found_.empty())
     return fmt::format("{} finds {}, which is not {}{}", pattern, shown(last_found_), wanted,
-                       match.groups() == 0 ? "; put parentheses around the part that is" : "");
+                       own.has_default_match
+                           ? "; add \"match\", a pattern with parentheses around the part that is"
+                       : match.groups() == 0 ? "; put parentheses around the part that is"
+                                             : "");
   if (lines_.empty() && !last_failure_.empty()) return last_failure_;
   if (std::string doubt = doubt_of_filter(); !doubt.empty()) return doubt;
   if (lines_.empty() && has_heard_ && !has_heard_json_)
