@@ -88,7 +88,7 @@ TEST_F(AsItIs, PartialViewsMustOnlyConnectTheLiving) {
   EXPECT_THAT(refusal_of(course("ring", view())), HasSubstr("did not form"));
   EXPECT_EQ(command("run", course("ring", partial + one_dies), {"--repeat", "1"}).exit_code, 0);
   EXPECT_THAT(command("run", course("ring clings", partial + one_dies), {"--repeat", "1"}).out,
-              HasSubstr("never detected"));
+              HasSubstr("not detected"));
   EXPECT_THAT(command("run", course("ring", partial + fault("end", "kill", "nodes = [1, 3]\nat = '2s'")),
                       {"--repeat", "1"})
                   .out,

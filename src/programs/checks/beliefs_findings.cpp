@@ -82,7 +82,7 @@ measure::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
                                                              shown_count(nodes.size() - 1, "other node"));
   if (const Tick killed = nodes_[about].killed; !nodes_[about].runs)
     return {.text = fmt::format("a dead node is {}: {}, and {} later node {} still marks it as alive{}",
-                                pair(node, about).returns.empty() ? "never detected" : "marked alive again",
+                                pair(node, about).returns.empty() ? "not detected" : "marked alive again",
                                 kill_of(about, outages, blamed), shown_time(end - killed), node, others),
             .flaw = pair(node, about).returns.empty() ? kNeverSeenDead : kComesBack,
             .node = node,

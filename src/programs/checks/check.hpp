@@ -31,6 +31,9 @@ class Check : public history::Observer {
   /// call it. `found` has the findings of the checks before it in the table.
   virtual void conclude(measure::Programs& /*found*/) const {}
 
+  /// After the end: until when it wants to see the cluster without writes.
+  virtual Tick watches_until() const { return 0; }
+
   /// After the end: whether it needs to know what the cluster does without faults, or to watch it longer. If
   /// it is still in doubt when the run is over, it has judged nothing.
   virtual bool is_in_doubt() const { return false; }

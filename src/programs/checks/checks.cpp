@@ -157,6 +157,12 @@ Rulings Checks::judge_now() const {
   return judge(scenario_, found.findings, history_.excuses().all());
 }
 
+Tick Checks::watch_until() const {
+  Tick latest = 0;
+  for (const Entry& entry : all_) latest = std::max(latest, entry.check->watches_until());
+  return latest;
+}
+
 bool Checks::are_in_doubt() const {
   return std::ranges::any_of(all_, [](const Entry& entry) { return entry.check->is_in_doubt(); });
 }

@@ -70,6 +70,9 @@ class Checks {
   /// failures.
   void conclude();
 
+  /// Until when some check wants to see the cluster after the end.
+  Tick watch_until() const;
+
   bool are_in_doubt() const;
 
   /// Call this after the last record. `why_broken_off` is empty if the run has done all that it should.

@@ -70,6 +70,26 @@ bool is_mistake(const Finding& finding) {
   return figure == nullptr ? finding.at != kNever : figure->counts_findings();
 }
 
+/// A warning names the likeliest cause. If another one explains the finding, too, a control run must show
+/// that the finding needs the first.
+std::vector<Excuse> without_needless_causes(const Finding& finding, std::vector<Excuse> valid,
+                                            const RunWithout& run_without) {
+  const auto is_alike = [&finding](Finding other) {
+    if (other.excused) other.figure = other.excused->figure;
+    return is_same_symptom(finding, other);
+  };
+  for (;;) {
+    const Excuse& likeliest = *excuses_for(finding, valid).front();
+    std::vector<Excuse> named;
+    std::vector<Excuse> others;
+    for (const Excuse& each : valid)
+      (warning_of(each) == warning_of(likeliest) ? named : others).push_back(each);
+    if (excuses_for(finding, others).empty() || std::ranges::none_of(run_without(named).findings, is_alike))
+      return valid;
+    valid = std::move(others);
+  }
+}
+
 void excuse(Finding& finding, const std::vector<const Excuse*>& used, const scenario::Scenario& scenario) {
   std::set<std::string> faults;
   for (const Excuse* each : used)
@@ -138,8 +158,7 @@ void apply_excuses(const scenario::Scenario& scenario, measure::Memory& memory,
     std::ranges::copy_if(excuses, std::back_inserter(valid), [&](const Excuse& each) {
       return reaches(each, finding) && !(is_written && each.cause == Excuse::Cause::death);
     });
-    const std::vector<const Excuse*> used = excuses_for(finding, valid);
-    if (used.empty() || !is_mistake(finding)) continue;
+    if (excuses_for(finding, valid).empty() || !is_mistake(finding)) continue;
     const scenario::Haste& haste = scenario.programs.haste;
     const measure::Lesson lesson = {measure::Lesson::Of::excuse, lesson_of(finding, valid)};
     const bool would_fail = failing.contains(finding.figure);
@@ -154,9 +173,13 @@ void apply_excuses(const scenario::Scenario& scenario, measure::Memory& memory,
       found.refuted.insert(lesson.signature);
       continue;
     }
-    if (answer == Answer::failure_gone) found.upheld.insert(lesson.signature);
+    if (answer == Answer::failure_gone) {
+      valid = without_needless_causes(finding, std::move(valid), run_without);
+      found.upheld.insert(lesson_of(finding, valid));
+    }
     // Without an answer, a program gets the benefit of the doubt, but a warning names no cause.
-    if (would_fail || !is_tested || answer == Answer::failure_gone) excuse(finding, used, scenario);
+    if (would_fail || !is_tested || answer == Answer::failure_gone)
+      excuse(finding, excuses_for(finding, valid), scenario);
   }
 }
 

@@ -117,6 +117,15 @@ class Settled final : public Check {
     }
   }
 
+  /// What broke once after the faults may break again with a timer. Most timers fire at least once a minute.
+  Tick watches_until() const override {
+    return broken_at_ && settles() == 0 ? *broken_at_ + 70 * kSecond : 0;
+  }
+
+  void finish(measure::Programs& found) const override {
+    for (const auto& [name, finding] : relapses_) found.add(kWarning, finding);
+  }
+
  private:
   struct Last {
     std::optional<measure::Finding> broken = {};
@@ -126,6 +135,10 @@ class Settled final : public Check {
   void take(const history::Inquiry& inquiry) {
     const auto& [name, ask] = *invariants_of(scenario_, inquiry.node).find(inquiry.invariant);
     if (!must_hold_in_the_end(ask)) return;
+    if (history_.phase().phase >= history::Phase::end && !ask.is_always)
+      return note_relapse(inquiry, name, ask);
+    if (history_.phase().phase == history::Phase::wait && inquiry.holds == false && !ask.is_always)
+      broken_at_ = inquiry.at;
     Last& last = last_[{name, inquiry.node}] = {};
     if (!inquiry.holds)
       last.why_not = why_unanswered(inquiry);
@@ -133,8 +146,19 @@ class Settled final : public Check {
       last.broken = finding_of(inquiry, ask, "at the end");
   }
 
+  void note_relapse(const history::Inquiry& inquiry, std::string_view name, const scenario::Ask& ask) {
+    if (inquiry.holds != false || history_.phase().phase != history::Phase::end || settles() != 0) return;
+    measure::Finding finding = finding_of(
+        inquiry, ask, fmt::format("again at {}, after the cluster had recovered", shown_time(inquiry.at)));
+    finding.flaw = {"relapses", "an invariant should keep holding once the cluster has recovered"};
+    finding.old_mark.reset();
+    relapses_.try_emplace(name, std::move(finding));
+  }
+
   const scenario::Scenario& scenario_;
   const history::History& history_;
+  std::optional<Tick> broken_at_;  // The last violation in the recovery period.
+  std::map<std::string_view, measure::Finding> relapses_;
   std::map<std::pair<std::string_view, NodeId>, Last> last_;  // of each node's present life
 };
 

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -16,6 +17,7 @@
 #include "base/shown.hpp"
 #include "programs/checks/check.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
 
 namespace hearsay::checks {
@@ -44,6 +46,7 @@ class Rest final : public Check {
       sent_.push_back({message->at, message->from, message->to});
     const auto* step = std::get_if<history::Step>(&record);
     if (step == nullptr) return;
+    now_ = step->at;
     while (!sent_.empty() && sent_.front().at <= step->at - kWindow) sent_.pop_front();
     if (history_.has_begun() && step->at < first_fault_)
       before_ = sent_.size() * kWindow / std::clamp(first_fault_, kSecond, kWindow);
@@ -61,6 +64,7 @@ class Rest final : public Check {
   void finish(measure::Programs& found) const override {
     if (!why_not_.empty()) found.cannot_judge(kRestless, why_not_);
     if (storm_) found.add(kRestless, *storm_);
+    if (!calm_.has_writes && (found.cut_short || !mistakes_in(found).empty())) note_exchange(found);
   }
 
  private:
@@ -105,11 +109,32 @@ class Rest final : public Check {
             .at = end_.at};
   }
 
+  /// A run that fails or spends its budget is not compared with a calm one. It still names two nodes that
+  /// alone send far more than the whole cluster did before the faults.
+  void note_exchange(measure::Programs& found) const {
+    constexpr std::size_t kLeastEachWay = 100;
+    const Tick calm_since = history_.disturbances().calm_since();
+    if (!why_not_judged().empty() || !history_.is_waiting() || calm_since > now_ - kWindow) return;
+    std::map<std::pair<NodeId, NodeId>, std::array<std::size_t, 2>> by_pair;
+    for (const Sent& each : sent_) ++by_pair[std::minmax(each.from, each.to)][each.from < each.to ? 0 : 1];
+    const auto answered = [](const auto& each) { return std::ranges::min(each.second); };
+    const auto busiest = std::ranges::max_element(by_pair, {}, answered);
+    if (busiest == by_pair.end() || answered(*busiest) < std::max(kLeastEachWay, before_)) return;
+    found.add(kWarning,
+              {.text = fmt::format("nodes {} and {} still exchange {} packets a second, {} after the faults",
+                                   busiest->first.first, busiest->first.second,
+                                   (busiest->second[0] + busiest->second[1]) / (kWindow / kSecond),
+                                   shown_time((now_ - calm_since) / kSecond * kSecond)),
+               .flaw = kEndlessExchange,
+               .node = busiest->first.first});
+  }
+
   Context context_;
   const history::History& history_;
   std::deque<Sent> sent_;  // in the last window
   history::Calm calm_ = {false};
   history::PhaseChange end_ = {0, history::Phase::end};
+  Tick now_ = 0;
   Tick first_fault_ = kNever;
   std::size_t before_ = 0;  // the packets of a window, at the rate just before the first fault
   std::string why_not_;

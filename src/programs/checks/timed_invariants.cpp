@@ -78,6 +78,7 @@ class TimedInvariants final : public Check {
     const auto own = decided_.find({inquiry.invariant, inquiry.node});
     if (own == decided_.end() || !history_.has_begun() || inquiry.asked < start()) return;
     const scenario::Ask& ask = invariants_of(context_.scenario, inquiry.node).find(inquiry.invariant)->second;
+    if (history_.phase().phase >= history::Phase::end && !ask.is_always) return;  // A relapse only warns.
     const bool is_due = inquiry.asked >= start() + ask.within;
     if (inquiry.holds == false) broken_[own->first] = inquiry.asked;
     own->second = is_due || (inquiry.holds == true && !may_break_later(own->first)) ? inquiry.asked : kEver;

@@ -114,6 +114,7 @@ bool Invariant::can_answer(NodeId node) const {
 
 bool Invariant::wants(NodeId node) const {
   if (!history_.has_formed() || !can_answer(node)) return false;
+  if (may_relapse_ && history_.phase().phase == history::Phase::end) return true;
   return watcher_.ask(node).is_always || (history_.phase().phase < history::Phase::end &&
                                           (history_.needs_state() || deadline(node) <= cluster_.now()));
 }
@@ -121,6 +122,8 @@ bool Invariant::wants(NodeId node) const {
 void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
   using Is = Requests::Answer::Is;
   if (!can_answer(node) || paused_[node] > asked) return;
+  may_relapse_ |=
+      history_.phase().phase == history::Phase::wait && answer.is == Is::no && !watcher_.ask(node).only_warns;
   const std::string_view text = trimmed(answer.text);
   const Tick other_step =
       !history_.is_any_down()

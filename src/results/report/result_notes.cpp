@@ -5,6 +5,7 @@
 
 #include "base/check.hpp"
 #include "base/shown.hpp"
+#include "programs/checks/beliefs.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
@@ -68,6 +69,19 @@ void add_notes_of_programs(const measure::Outcome& outcome, Notes& all) {
     if (!why.empty()) all.push_back({Level::not_checked, fmt::format("not checked: {}: {}", bound, why)});
 }
 
+/// False positives are expected under faults, but not before any.
+void add_false_deaths_without_faults(const Result& result, Notes& all) {
+  if (!result.outcome.programs || expectation_on(checks::kFalseDeaths, result.scenario) != nullptr) return;
+  for (const measure::Finding& death : result.outcome.programs->findings_of(checks::kFalseDeaths))
+    if (std::ranges::all_of(result.scenario.faults, [&death](const scenario::Fault& fault) {
+          return (fault.spread ? fault.spread->earliest : fault.window).at > death.at;
+        }))
+      return all.push_back(
+          {Level::warning, fmt::format("false positives without any fault: {} (seed {}). The expectation "
+                                       "\"false_deaths == 0\" makes that fail",
+                                       death.text, result.scenario.seed + death.run)});
+}
+
 }  // namespace
 
 Notes notes_of(const Result& result) {
@@ -80,6 +94,7 @@ Notes notes_of(const Result& result) {
          .topic = judgement.missed_faults.contains(i) ? topic_of_missed(judgement.missed_faults.at(i)) : ""});
   for (const std::string& bug : result.judgement.bugs) all.push_back({Level::failure, bug_report(bug)});
   add_notes_of_programs(result.outcome, all);
+  add_false_deaths_without_faults(result, all);
   for (const std::string& caveat : verdict::caveats_of(result.scenario))
     all.push_back({Level::warning, caveat});
   if (std::string text = verdict::unchecked(result.scenario).text(); !text.empty())

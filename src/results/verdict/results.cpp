@@ -33,9 +33,10 @@ void add_results(const measure::Outcome& outcome, Figures& figures) {
     if (figure->is_traffic) add_row_of({.name = figure->per, .meaning = ""}, *outcome.programs, figures);
   }
   std::map<std::string, Figures::Row>& findings = figures.findings.emplace();
+  // An endless exchange only restates the traffic, which has its own metrics.
   for (const measure::Finding& finding : outcome.programs->findings)
     if (const checks::Figure* const figure = checks::figure_named(finding.figure);
-        figure == nullptr || figure->counts_findings())
+        figure == nullptr ? finding.flaw.kind != checks::kEndlessExchange.kind : figure->counts_findings())
       findings.try_emplace(checks::signature_of(finding), figures.runs()).first->second.at(finding.run) = 1;
   figures.slowest.assign(figures.runs(), 0);
   for (const measure::VersionRecord& version : outcome.versions)
