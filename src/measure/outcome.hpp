@@ -217,9 +217,10 @@ struct Waits {
 
   std::optional<Overtime> needed = {};     ///< the longest that ended with a cluster that was right
   std::optional<Overtime> outlasted = {};  ///< one that ended with a failure
-  Duration of_controls = 0;  ///< The longest quiet time that a control run needed, if it waited longer.
-  bool has_settled = false;  ///< in the end, for as long as a short ending needs
-  bool is_short = false;     ///< the run had a short ending
+  Duration of_controls = 0;      ///< The longest quiet time that a control run needed, if it waited longer.
+  bool has_settled = false;      ///< in the end, for as long as a short ending needs
+  bool is_short = false;         ///< the run had a short ending
+  bool has_short_round = false;  ///< A round has not awaited a failure that the search knows.
 };
 
 /// What a run showed of the user's own program, if nodes run it.

@@ -224,6 +224,10 @@ class Phases : private AfterTheRead {
       world_.note_wait_of_round();
       look(wait, began);
       if (world_.has_fallen() || wait.repeats_wanted()) return false;
+      if (wait.repeats() && haste_.wanted.empty() && !world_.is_busy()) {
+        world_.found().waits.has_short_round = true;
+        break;
+      }
     } while (goes_on() && now() < began + wait.quiet() && !wait.is_right_for(stretch));
     if (!goes_on()) return false;
     wait.report(world_.found().waits);
@@ -352,6 +356,7 @@ class Phases : private AfterTheRead {
   }
 
   void watch() {
+    if (!has_ended_early_) watched_until_ = std::max(watched_until_, world_.checks().watch_until());
     if (now() < watched_until_) step_until(watched_until_);
   }
 

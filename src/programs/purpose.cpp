@@ -49,7 +49,6 @@ constexpr auto kPurposes = [] {
       {"longer_wait",    own,       no,    same,  no,      no,   no,    same,   same},
       {"one_release",    own,       no,    no,    no,      no,   no,    no,     no},
       {"original",       own,       no,    yes,   no,      no,   no,    no,     no},
-      {"original_loss",  own,       no,    yes,   no,      no,   yes,   no,     no},
       {"candidate",      own,       no,    yes,   no,      yes,  yes,   no,     no},
       {"smallest",       own,       no,    yes,   no,      no,   no,    no,     no},
       {"smallest_hang",  own,       no,    yes,   no,      yes,  no,    no,     no},

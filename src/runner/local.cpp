@@ -101,7 +101,11 @@ class Batch {
     if (refused_[index]) return {std::nullopt, refused_[index]};
 
     if (watch_.skips(index)) return {};
-    Share share([&] { return is_over() || watch_.skips(index); }, &watch_.memory_of(index));
+    Share share([&] { return is_over() || watch_.skips(index); }, &watch_.memory_of(index),
+                [&](const engine::Progress& progress) {
+                  const std::lock_guard lock(mutex_);
+                  if (index == ended_.taken() && !is_taking_) watch_.progress(progress);
+                });
     try {
       const Stopwatch stopwatch;
       return {run_in_its_world(scenarios_[index], share), nullptr, stopwatch.passed()};

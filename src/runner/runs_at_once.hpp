@@ -50,8 +50,12 @@ inline void merge_next(std::optional<measure::Outcome>& merged, measure::Outcome
 /// recalls.
 class Share final : public engine::Observer {
  public:
-  explicit Share(std::function<bool()> interrupted, measure::Memory* memory = nullptr)
-      : interrupted_(std::move(interrupted)), memory_(memory) {}
+  explicit Share(std::function<bool()> interrupted, measure::Memory* memory = nullptr,
+                 std::function<void(const engine::Progress&)> progress = {})
+      : interrupted_(std::move(interrupted)), memory_(memory), progress_(std::move(progress)) {}
+  void progress(const engine::Progress& progress) override {
+    if (progress_) progress_(progress);
+  }
   bool interrupted() override { return interrupted_(); }
   std::optional<Duration> recall(const measure::Lesson& lesson) override {
     return memory_ == nullptr ? std::nullopt : memory_->recall(lesson);
@@ -60,6 +64,7 @@ class Share final : public engine::Observer {
  private:
   std::function<bool()> interrupted_;
   measure::Memory* memory_;
+  std::function<void(const engine::Progress&)> progress_;
 };
 
 }  // namespace hearsay::runner

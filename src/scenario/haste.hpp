@@ -25,8 +25,7 @@ enum class Purpose : std::uint8_t {
   one_release,  ///< All nodes run the old release, or all run the new one.
 
   // The runs of the minimizer and of the report.
-  original,       ///< It shows the failure to shrink.
-  original_loss,  ///< It shows a loss of which only the thresholds are wanted.
+  original,  ///< It shows the failure to shrink.
   candidate,
   smallest,
   smallest_hang,

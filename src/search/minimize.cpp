@@ -93,8 +93,7 @@ class Minimizer {
     limits_.is_expensive ? make_cheaper() : make_simpler();
     oracle_.advanced(0.8);
     Minimal found = {test_, thresholds_.found(), test_.steps};
-    for (std::string before; !limits_.only_thresholds && std::exchange(before, test_.toml()) != test_.toml();)
-      polish();
+    for (std::string before; std::exchange(before, test_.toml()) != test_.toml();) polish();
     if (limits_.is_expensive && found.test != test_ && !oracle_.is_spent()) {
       thresholds_.find_again();  // a report shows them beside the smallest run
       return {test_, thresholds_.found(), test_.steps};

@@ -58,7 +58,6 @@ struct Limits {
   bool is_expensive = false;  ///< its nodes never rest, so a run costs much, and a few packets tell nothing
   bool keeps_nodes = false;   ///< while it finds the thresholds
   bool has_thresholds = true;
-  bool only_thresholds = false;
   bool needs_all_nodes = false;     ///< they have different jobs, so fewer may fail for another reason
   scenario::Programs program = {};  ///< for the names of nodes
 };

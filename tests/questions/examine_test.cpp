@@ -249,8 +249,34 @@ TEST_F(OneBug, HasOneBudget_EvenIfTheMinimizerMustBeginAgain) {
     return outcome;
   });
   EXPECT_GT(work, 0U);
-  EXPECT_LE(work, kToExamine / 4 + kOfCandidate);
+  EXPECT_LE(work, (kLeastCandidates + 1) * kOfCandidate);
   EXPECT_FALSE(searched.example().story.empty());
+}
+
+TEST_F(OneBug, ShrinksEvenIfOneCandidateSpendsTheBudget) {
+  plan_.only = {"mixed faults"};
+  const Searched searched = tried([&](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (is_candidate(scenario)) outcome.programs->work = kToExamine;
+    if (!scenario.faults.empty()) add_split(outcome, 0, 1, "left");
+    return outcome;
+  });
+  EXPECT_EQ(searched.failures.at(0).smallest.value().test.steps.size(), 1U);
+}
+
+TEST_F(OneBug, AfterAShortRoundOnlyACrashNeedsNoConfirmation) {
+  plan_.only = {"search"};
+  plan_.rounds = 1;
+  const Searched searched = tried([&](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (scenario.programs.purpose != scenario::Purpose::generated) return outcome;
+    outcome.programs->waits.has_short_round = true;
+    add_split(outcome, 0, 1, "left");
+    add_finding(outcome, "crashes", {.text = "it crashed", .flaw = {"crash"}, .node = 2});
+    return outcome;
+  });
+  ASSERT_EQ(searched.failures.size(), 1U);
+  EXPECT_EQ(searched.failures.front().bug.name, "crash");
 }
 
 TEST_F(OneBug, AWarningKnowsHowUrgentItIs) {

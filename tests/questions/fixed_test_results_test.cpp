@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "programs/checks/flaws.hpp"
 #include "questions/try/suite.hpp"
 #include "runner/load.hpp"
 #include "tests/questions/searching.hpp"
@@ -196,6 +197,18 @@ TEST_F(FixedTestResults, TheSearchVariesAKnobOfAGroup) {
   for (const scenario::Scenario& scenario : started_)
     choices.insert(scenario.programs.groups.at(0).values.at("cache"));
   EXPECT_THAT(choices, ::testing::ElementsAre("large", "tiny"));
+}
+
+TEST_F(FixedTestResults, WrongKeysAreNoPassThoughAClockExcusesThem) {
+  plan_.only = {"partition"};
+  const Searched searched = tried_with([](const scenario::Scenario& scenario, measure::Outcome& outcome) {
+    if (!has(scenario, "partition")) return;
+    const measure::Finding undone = {.text = "an old value is back", .flaw = {"trusts-clock"}};
+    add_finding(outcome, "misordered", undone);
+    outcome.programs->add(checks::kWarning, undone);
+  });
+  ASSERT_EQ(lines_of(searched, "partition").size(), 1U);
+  EXPECT_EQ(lines_of(searched, "partition").front().signature, "trusts-clock");
 }
 
 }  // namespace

@@ -240,8 +240,6 @@ TEST_F(TryServers, ALostVersionFailsOnlyAServerThatPromisesDelivery) {
   EXPECT_TRUE(trial.failures.empty());
   EXPECT_THAT(lines_,
               Contains(StartsWith("! partition: 3 of 20 acknowledged writes were missing on a node")));
-  ASSERT_TRUE(trial.loss);
-  EXPECT_THAT(trial.loss->thresholds, Contains(StartsWith("survives a partition of 1")));
 }
 
 TEST_F(TryServers, KeepsTheExpectationsOnFindingsEachWithItsSeverity) {

@@ -65,7 +65,7 @@ RC_GTEST_PROP(Minimize, ReachesTheThreeStepsThatMatterAmongFortyInFortyRuns, ())
   const auto variety = *rc::gen::resize(100, rc::gen::inRange<std::size_t>(1, kinds.size() + 1));
   for (Step& step : test.steps)
     step.kind = kinds.at(*rc::gen::resize(100, rc::gen::inRange<std::size_t>(0, variety)));
-  RC_ASSERT(minimize(test, oracle, {.is_expensive = true, .only_thresholds = true}).test.steps.size() == 3U);
+  RC_ASSERT(minimize(test, oracle, {.is_expensive = true}).test.steps.size() == 3U);
   RC_ASSERT(oracle.runs_until.at(3) <= 40U);
 }
 
@@ -148,9 +148,8 @@ TEST(Minimize, FindsThresholdsWithTheNodesThatTheUserHasAskedFor) {
   TestCase test = with_pauses(3);
   test.nodes = 6;
   FailsIf oracle([](const TestCase& each) { return step_named(each, "1") != nullptr; });
-  const Minimal found =
-      minimize(test, oracle, {.is_expensive = true, .keeps_nodes = true, .only_thresholds = true});
-  EXPECT_EQ(found.test.nodes, 6U);
+  const Minimal found = minimize(test, oracle, {.is_expensive = true, .keeps_nodes = true});
+  EXPECT_EQ(std::ranges::count(found.thresholds, Threshold::Of::nodes, &Threshold::of), 0);
   EXPECT_EQ(found.test.steps.size(), 1U);
 }
 
@@ -194,9 +193,7 @@ RC_GTEST_PROP(Minimize, RenumberingTheNodesLeavesTheSizeOfTheSmallestRun, ()) {
       return false;
     }
   });
-  RC_ASSERT(
-      minimize(test, oracle, {.is_expensive = true, .only_thresholds = true, .program = program.programs})
-          .test.nodes == 3U);
+  RC_ASSERT(minimize(test, oracle, {.is_expensive = true, .program = program.programs}).test.nodes == 3U);
 }
 
 TEST(TestCases, AreScenarioFilesInBothDirections) {

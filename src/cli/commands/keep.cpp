@@ -82,7 +82,8 @@ class Keeper {
     runner::catch_interrupts();
     const measure::Outcome outcome = runner::run_once(runner_, failure_);
     if (runner::interrupted()) return kInterrupted;
-    bug_ = questions::guarded_bug(failure_, outcome, saved_signature(), original_ ? &*original_ : nullptr);
+    bug_ = questions::guarded_bug(failure_, outcome, saved_signature_of(failure_.file),
+                                  original_ ? &*original_ : nullptr);
     if (!bug_.shown) return keep_without_proof();
     const std::string& signature = bug_.signature;
     const std::vector<std::string> secrets = scenario::secrets_of(failure_);
@@ -106,12 +107,6 @@ class Keeper {
   }
 
  private:
-  std::string saved_signature() const {
-    std::string signature;
-    std::getline(std::ifstream(signature_file_of(failure_.file)), signature);
-    return std::string(trimmed(signature));
-  }
-
   void write(const std::string& comment, std::uint32_t runs) const {
     const std::string text = fmt::format(
         "{}\n{}{}", comment, line_of_extends(options_.description, path_),

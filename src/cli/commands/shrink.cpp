@@ -7,11 +7,13 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/load.hpp"
 #include "cli/input/variants.hpp"
+#include "cli/output/kept_run.hpp"
 #include "cli/print.hpp"
 #include "questions/shrink/shrink.hpp"
 #include "runner/interrupt.hpp"
@@ -30,8 +32,20 @@ int shrink(const ShrinkOptions& options) {
   if (scenarios.size() != 1) throw InputError(options.path + ": shrink takes one scenario");
   runner::catch_interrupts();
   runner::LocalRunner local;
-  const auto found = questions::shrink(local, scenarios.front(), progress_line());
-  if (runner::interrupted()) return kInterrupted;
+  const auto shrunk_to = [&](const std::string& signature) {
+    return questions::shrink(local, scenarios.front(), progress_line(),
+                             {.signature = signature, .keeps_best_run = true});
+  };
+  const std::string saved = saved_signature_of(scenarios.front().file);
+  std::optional<questions::Smallest> found = shrunk_to(saved);
+  // The folder may be that of a warning, or have the signature of an earlier release.
+  if (!found && !saved.empty() && !runner::interrupted()) {
+    found = shrunk_to("");
+    if (found)
+      complain(fmt::format("{} does not fail with its saved signature {}. The result shows {} instead\n",
+                           printable(options.path), quote(saved), quote(found->failure.signature())));
+  }
+  if (!found && runner::interrupted()) return kInterrupted;
   if (!found) {
     complain(fmt::format("{}: no expectation fails, and no version is lost with seed {}\n", options.path,
                          scenarios.front().seed));
@@ -42,7 +56,7 @@ int shrink(const ShrinkOptions& options) {
   for (const std::string& line : found->story) text += "# " + line + '\n';
   print(text + '\n');
   print(Verbatim{found->toml});
-  return kPass;
+  return runner::interrupted() ? kInterrupted : kPass;
 }
 
 }  // namespace

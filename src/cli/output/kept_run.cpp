@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <exception>
+#include <fstream>
 #include <map>
 #include <optional>
 #include <set>
@@ -23,6 +24,7 @@
 #include "cli/output/own_folder.hpp"
 #include "cli/output/program_version.hpp"
 #include "cli/output/secrets.hpp"
+#include "cli/print.hpp"
 #include "measure/journal.hpp"
 #include "programs/checks/signature.hpp"
 #include "programs/images/image.hpp"
@@ -30,6 +32,7 @@
 #include "results/report/journal.hpp"
 #include "results/report/layout.hpp"
 #include "results/report/markdown.hpp"
+#include "results/report/table.hpp"
 #include "results/verdict/failure.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/counting.hpp"
@@ -42,6 +45,19 @@
 namespace hearsay::cli {
 namespace {
 
+std::filesystem::path signature_file_of(std::filesystem::path scenario) {
+  return scenario.replace_extension(".signature");
+}
+
+/// Returns the files of a folder that need no run.
+std::map<std::string, std::string> files_of_scenario(const std::string& toml, const std::string& signature) {
+  std::map<std::string, std::string> files = {{kScenarioFile, toml},
+                                              {kEnvironmentFile, digest_of_environment()}};
+  if (!signature.empty())
+    files[signature_file_of(kScenarioFile)] = scenario::without_secrets(signature, noted_secrets()) + '\n';
+  return files;
+}
+
 std::string scenario_with_story(const record::Example& failure) {
   std::string story;
   std::istringstream lines(
@@ -53,6 +69,7 @@ std::string scenario_with_story(const record::Example& failure) {
 struct KeptRun {
   std::vector<verdict::Failure> failures;
   bool has_real_time;
+  bool is_not_reproduced;
   measure::Effort effort;
 };
 
@@ -64,22 +81,44 @@ std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scen
   return bugs.empty() ? std::nullopt : std::optional(bugs.front());
 }
 
-/// Returns the last section of a report. It has an entry for the signature, unless that only warns.
-std::string how_to_accept(const verdict::Failure& bug) {
-  if (bug.warns()) return "";
-  const std::string entry =
-      fmt::format("[[known]]\nsignature = {}\nwhy = \"a link to the bug report\"\n",
-                  scenario::toml_string(scenario::without_secrets(bug.signature(), noted_secrets())));
-  return "\n## Accept this failure for now\n\nAdd this entry to the description. `try` then reports the "
-         "failure as "
-         "known, and goes on.\n" +
-         report::markdown_block(entry);
+/// Returns the last section of a report. It has an entry for the signature, unless that is empty, and one for
+/// each other new bug of its run.
+std::string how_to_accept(const std::string& signature, const std::vector<verdict::Failure>& of_run) {
+  std::vector<std::string> entries;
+  const auto add = [&entries](const std::string& each) {
+    std::string entry = fmt::format("[[known]]\nsignature = {}\nwhy = \"a link to the bug report\"\n",
+                                    scenario::toml_string(scenario::without_secrets(each, noted_secrets())));
+    if (std::ranges::count(entries, entry) == 0) entries.push_back(std::move(entry));
+  };
+  if (!signature.empty()) add(signature);
+  for (const verdict::Failure& other : of_run)
+    if (other.is_new()) add(other.signature());
+  if (entries.empty()) return "";
+  return fmt::format(
+      "\n## Accept this failure for now\n\nAdd {} to the description. `try` then reports the failure as "
+      "known, and goes on.\n{}",
+      entries.size() == 1 ? "this entry" : "these entries",
+      report::markdown_block(fmt::format("{}", fmt::join(entries, "\n"))));
+}
+
+constexpr const char* kNotReproduced =
+    "The saved scenario did not show this failure when it ran again, so the logs and the page are those of "
+    "another run. `run --check-determinism` tests whether the program repeats.";
+
+/// Whether the replay of a failure lacks it.
+bool is_not_reproduced(const scenario::Scenario& scenario, const measure::Outcome& run,
+                       const record::Example& told, const Shrinking& shrinking) {
+  return shrinking.has_failed && !verdict::failure_with(told.signature, scenario, run);
 }
 
 /// Empty if the run shows no bug. In real time, two runs differ anyway, so it is held against no other.
 std::string report_of_run(const report::Result& judged, const measure::Outcome& run,
                           const record::Example& told, const Shrinking& shrinking, measure::Effort& effort) {
   const scenario::Scenario& scenario = judged.scenario;
+  if (is_not_reproduced(scenario, run, told, shrinking))
+    return fmt::format("# A failure that did not reproduce\n{}\n{}\n{}",
+                       report::markdown_block(masked_for(report::Reader::people, told.text)), kNotReproduced,
+                       how_to_accept(told.signature, {}));
   const std::optional<verdict::Failure> bug = subject_of_report(scenario, run, told.signature);
   if (!bug) return "";
   runner::LocalRunner local;
@@ -95,7 +134,8 @@ std::string report_of_run(const report::Result& judged, const measure::Outcome& 
                                  .judgement = {},
                                  .command = judged.command,
                                  .program = programs_in_words(scenario, bug->finding.node)};
-  return questions::report_on(result, *bug, examined, own_release()) + how_to_accept(*bug);
+  return questions::report_on(result, *bug, examined, own_release()) +
+         how_to_accept(bug->warns() ? "" : bug->signature(), verdict::bugs_of(scenario, run));
 }
 
 /// Makes the run, unless `recorded` has it. Returns nothing if the run did not end.
@@ -119,7 +159,8 @@ std::optional<KeptRun> run_and_keep(const record::Example& told, Recorded record
   effort +=
       keep_run(folder, toml, {scenario, outcome, verdict::judge(scenario, outcome), command_to_run(file)},
                recorded, told, shrinking);
-  return KeptRun{verdict::failures_of(scenario, outcome), outcome.lag.has_value(), effort};
+  return KeptRun{verdict::failures_of(scenario, outcome), outcome.lag.has_value(),
+                 is_not_reproduced(scenario, outcome, told, shrinking), effort};
 }
 
 /// The record of a search says by itself whether that has come to its end.
@@ -133,8 +174,10 @@ void mind_interruption(report::Tried& tried) {
 
 }  // namespace
 
-std::filesystem::path signature_file_of(std::filesystem::path scenario) {
-  return scenario.replace_extension(".signature");
+std::string saved_signature_of(const std::filesystem::path& scenario) {
+  std::string signature;
+  std::getline(std::ifstream(signature_file_of(scenario)), signature);
+  return std::string(trimmed(signature));
 }
 
 std::string file_stem_of(const std::string& signature) {
@@ -168,23 +211,19 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
 measure::Effort keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
                          const Recorded& recorded, const record::Example& told, const Shrinking& shrinking) {
   const measure::Journal& journal = *recorded.outcome.value().programs.value().journal;
-  std::map<std::string, std::string> files;
+  std::map<std::string, std::string> files = files_of_scenario(toml, told.signature);
   measure::Effort effort;
   // The report comes first, since its runs need much memory, and so do the other files.
   if (std::string report = report_of_run(result, *recorded.outcome, told, shrinking, effort); !report.empty())
     files["report.md"] = std::move(report);
-  files[kScenarioFile] = toml;
   images::pin_used_images();
   if (!shrinking.original.empty()) files[std::string(kScenarioFile) + kEndingOfOriginal] = shrinking.original;
-  if (!told.signature.empty())
-    files[signature_file_of(kScenarioFile)] =
-        scenario::without_secrets(told.signature, noted_secrets()) + '\n';
+
   for (NodeId node = 0; node < result.scenario.cluster.nodes; ++node)
     files[fmt::format("n{}.log", node)] = report::timed_log(journal, node);
   files["messages.jsonl"] = report::message_lines(journal, result.scenario);
   files["history.jsonl"] = journal.history;
   if (!journal.pcap.empty()) files["traffic.pcap"] = journal.pcap;
-  files[kEnvironmentFile] = digest_of_environment();
   files["result.json"] = report::to_json({masked_for(report::Reader::programs, result)});
   files["page.html"] = page_of(result, recorded);
   fill_own_folder(folder, std::move(files));
@@ -213,9 +252,8 @@ void TrialOutputs::keep_scenario(record::Example& failure,
   for (const auto& [bug, each] : others) taken.insert(each.folder);
   const bool is_first = !taken.contains(folder_);
   const std::string path = is_first ? folder_ : free_subfolder(folder_, taken);
-  fill_own_folder(
-      path, {{kScenarioFile, scenario_with_story(failure)}, {kEnvironmentFile, digest_of_environment()}},
-      is_first ? Subfolders::replace : Subfolders::keep);
+  fill_own_folder(path, files_of_scenario(scenario_with_story(failure), failure.signature),
+                  is_first ? Subfolders::replace : Subfolders::keep);
   images::pin_used_images();
   failure.folder = path;
   failure.repeat = command_to_run(path + '/' + kScenarioFile);
@@ -236,7 +274,9 @@ measure::Effort TrialOutputs::keep_run_of(record::Example& failure, Recorded rec
   }
 
   if (!kept) return {};
-  if (!kept->failures.empty()) {
+  if (kept->is_not_reproduced) {
+    say('\n' + report::wrapped(kNotReproduced, 0, columns_of(1)) + '\n');
+  } else if (!kept->failures.empty()) {
     const measure::Finding& finding = kept->failures.front().finding;
     if (failure.kind.empty()) failure.kind = finding.flaw.kind;
     failure.log = finding.log;

@@ -30,10 +30,11 @@ struct Shrinking {
   std::vector<search::Threshold> thresholds = {};
   std::uint64_t work_left = 200'000;  ///< The report may use so many steps to find a similar run that passes.
   std::set<std::string> races = {};   ///< The places of the races with this signature in the original run.
+  bool has_failed = false;  ///< Shrinking has no result, so no second run has shown the failure yet.
 };
 
-/// Returns the file with the signature that a saved scenario is about.
-std::filesystem::path signature_file_of(std::filesystem::path scenario);
+/// Returns the signature that a saved scenario is about. It is empty for any other scenario.
+std::string saved_signature_of(const std::filesystem::path& scenario);
 
 /// Returns the first words of a signature, joined by hyphens.
 std::string file_stem_of(const std::string& signature);

@@ -29,21 +29,6 @@
 #include "search/generate.hpp"
 
 namespace hearsay::cli {
-namespace {
-
-void print_loss(const questions::Loss& loss, const std::string& to_repeat, const TrialOutputs& outputs) {
-  outputs.say("\n" +
-              report::wrapped(fmt::format("The program does not promise that writes arrive, so a loss is no "
-                                          "failure. How much it takes to lose some, as in \"{}\":",
-                                          loss.row.name),
-                              0, columns_of(1)) +
-              '\n');
-  for (const std::string& line : loss.thresholds)
-    outputs.say("  " + report::wrapped(line, 4, columns_of(1)) + '\n');
-  outputs.say(report::next_step("Reproduce", to_repeat, outputs.style()));
-}
-
-}  // namespace
 
 TryPrinter::TryPrinter(const TryOptions& options, const questions::Subject& subject, record::Record& record)
     : options_(options),
@@ -209,7 +194,7 @@ void TryPrinter::examined(const questions::Counterexample& failure, record::Exam
     effort_of_reports_ += outputs_.keep_run_of(
         told, failure.smallest ? std::move(played) : Recorded(),
         {failure.original, failure.smallest ? failure.smallest->thresholds : std::vector<search::Threshold>(),
-         failure.work_left, failure.finding.places});
+         failure.work_left, failure.finding.places, !failure.smallest});
   if (options_.keeps_going) outputs_.say("\n");
 }
 
@@ -230,8 +215,7 @@ int TryPrinter::conclude(const questions::Trial& trial) {
   progress("");
   tried.spent = trial.spent;
   print_new(tried.summary.lines);
-  if (trial.loss && !trial.loss->thresholds.empty() && !runner::interrupted())
-    print_loss(*trial.loss, command_to_repeat(trial.loss->row), outputs_);
+
   const bool is_by_clock = options_.time && trial.has_virtual_time && !part_.has_stopped &&
                            (part_.rounds > 0 || options_.only.empty());
   outputs_.say(

@@ -13,8 +13,10 @@
 #include "programs/purpose.hpp"
 #include "questions/shrink/target.hpp"
 #include "questions/story.hpp"
+#include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -64,7 +66,9 @@ class Runs final : public search::Oracle, private runner::Watch {
   }
 
   std::uint32_t count() const { return count_; }
-  bool is_spent() const override { return runner_.interrupted() || (plan_.most && work_ >= *plan_.most); }
+  bool is_spent() const override {
+    return runner_.interrupted() || (plan_.most && work_ >= *plan_.most && count_ > plan_.least_runs);
+  }
   Version version() const override { return target_.finding.version; }
 
   void advanced(double share) override {
@@ -112,7 +116,7 @@ class Runs final : public search::Oracle, private runner::Watch {
                                           const measure::Outcome& outcome) const {
     for (const verdict::Failure& each : verdict::bugs_of(scenario, outcome))
       if (each.signature() == request_.wanted ||
-          (each.is_loss && target_.is_loss && (plan_.only_thresholds || target_.figure == nullptr)))
+          (each.is_loss && target_.is_loss && target_.figure == nullptr))
         return each;
 
     return {};
@@ -164,7 +168,7 @@ class Runs final : public search::Oracle, private runner::Watch {
   /// Whether versions are lost in another way than before. All losses share one signature, but not one
   /// advice.
   bool has_another_cause(const verdict::Failure& same) const {
-    return same.is_loss && target_.is_loss && !plan_.only_thresholds && target_.figure != nullptr &&
+    return same.is_loss && target_.is_loss && target_.figure != nullptr &&
            same.finding.flaw.kind != target_.finding.flaw.kind;
   }
 
@@ -243,13 +247,13 @@ std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
 std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
                                runner::Listener& listener, const ShrinkPlan& plan) {
   search::TestCase test = search::TestCase::of(scenario);
-  const scenario::Scenario first = programs::prepare(
-      variant_of(scenario, test).value(),
-      {plan.only_thresholds ? scenario::Purpose::original_loss : scenario::Purpose::original});
+  const scenario::Scenario first =
+      programs::prepare(variant_of(scenario, test).value(), {scenario::Purpose::original});
   const measure::Outcome outcome = plan.failed != nullptr ? *plan.failed : runner::run_once(runner, first);
-  if (runner.interrupted()) return {};
+  if (outcome.interrupted || (runner.interrupted() && !plan.keeps_best_run)) return {};
   const std::optional<verdict::Failure> target = target_of(first, outcome, plan.signature);
-  if (!target || (!plan.signature.empty() && target->signature() != plan.signature)) return {};
+  if (!target || (!plan.signature.empty() && !scenario::is_masked_form(plan.signature, target->signature())))
+    return {};
   if (target->finding.needs_a_fault == false) {
     if (scenario.programs.server && !test.steps.empty())
       test.length = std::max(test.length.value_or(0), test.steps_end());
@@ -261,11 +265,13 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   search::Minimal minimal =
       search::minimize(without_idle_steps(test, outcome, runs), runs,
                        {scenario::never_rests(first), plan.keeps_nodes, outcome.programs.has_value(),
-                        plan.only_thresholds, first.programs.groups_differ, first.programs});
+                        first.programs.groups_differ, first.programs});
   const bool is_spent = runs.is_spent();
   runs.confirm(minimal.thresholds);
   Smallest found = {.thresholds = std::move(minimal.thresholds), .steps = std::move(minimal.steps)};
-  if (plan.only_thresholds) return found;
+  const bool is_interrupted = runner.interrupted();
+  std::optional<runner::Undisturbed> undisturbed;
+  if (plan.keeps_best_run) undisturbed.emplace();
 
   const auto be_patient = [&](search::TestCase patient) {
     if (plan.patience) patient.quiet = plan.patience;
@@ -280,14 +286,16 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   const runner::Runs played =
       runner.run({.scenario = smallest, .with_events = true, .wrap = plan.wrap}, watch);
   if (runner.interrupted()) return {};
+  undisturbed.reset();
   if (played.thrown) std::rethrow_exception(played.thrown);
   if (const auto& programs = played.outcome.value().programs) runs.spend(programs->work);
   const std::optional<verdict::Failure> failure = runs.same_in_result(smallest, played.outcome.value());
   if (!failure && (plan.patience || scenario.programs.server) && plan.lessons.to_show != kNever &&
-      plan.most != 0U) {  // what is left is only slow
+      (plan.most != 0U || plan.least_runs > 0)) {  // what is left is only slow
     ShrinkPlan patient = plan;
     patient.failed = &outcome;
     patient.most = runs.work_left();
+    patient.least_runs -= std::min(plan.least_runs, runs.count());
     patient.signature = target->signature();
     patient.lessons.to_show =
         longer_to_show(plan.lessons.to_show, *target, played.outcome->programs.value().waits);
@@ -300,9 +308,8 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   found.runs = runs.count() + 1;
   found.may_shrink = is_spent;
   if (found.may_shrink)
-    found.story.push_back(
-        fmt::format("{}. `hearsay shrink` may find a smaller run.",
-                    runner.interrupted() ? "Shrinking was interrupted" : "The budget ran out"));
+    found.story.push_back(fmt::format("{}. `hearsay shrink` may find a smaller run.",
+                                      is_interrupted ? "Shrinking was interrupted" : "The budget ran out"));
   found.bugs = verdict::bugs_of(smallest, *played.outcome);
   runs.note_others(minimal.test, found.bugs, failure->signature(), false);
   found.test = std::move(minimal.test);

@@ -73,15 +73,18 @@ struct ShrinkLessons {
 
 struct ShrinkPlan {
   std::optional<std::uint64_t> most =
-      {};                    ///< The steps of work of all candidates. The result is played even after that.
-  bool keeps_nodes = false;  ///< while it finds the thresholds
+      {};  ///< The steps of work of all candidates. The result is played even after that.
+  std::uint32_t least_runs = 0;  ///< So many candidates run even if they exceed that.
+  bool keeps_nodes = false;      ///< while it finds the thresholds
 
-  bool only_thresholds = false;  ///< the result has no story
-  std::string signature = {};    ///< of the failure that must remain; empty: of the first new one
+  std::string signature = {};  ///< of the failure that must remain; empty: of the first new one
 
   /// The quiet time after which the failure was still there. The result has it, though most runs have a
   /// shorter one.
   std::optional<Duration> patience = {};
+
+  /// An interruption ends only the search. The smallest failing run so far is then the result.
+  bool keeps_best_run = false;
 
   ShrinkLessons lessons = {};
 
@@ -104,7 +107,7 @@ std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
                                              const search::TestCase& test);
 
 /// Makes a scenario smaller as long as it breaks the same expectation with the same signature: see
-/// target.hpp. Returns nothing if the scenario does not fail, or if interrupted.
+/// target.hpp. Returns nothing if the scenario does not fail, or if interrupted without `keeps_best_run`.
 std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
                                runner::Listener& listener = runner::nobody(), const ShrinkPlan& plan = {});
 

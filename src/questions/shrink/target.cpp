@@ -3,6 +3,7 @@
 #include "base/units.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -34,7 +35,7 @@ std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, co
   const std::vector<verdict::Failure> failures = verdict::failures_in(judgement, scenario, outcome);
   const std::vector<verdict::Failure> bugs = verdict::bugs_among(failures, scenario, outcome);
   for (const verdict::Failure& bug : bugs)
-    if (bug.signature() == signature) return bug;
+    if (scenario::is_masked_form(signature, bug.signature())) return bug;
   if (!bugs.empty() && bugs.front().is_mistake() && bugs.front().figure != nullptr) return bugs.front();
   std::vector<Expectation> candidates;
   for (const verdict::Failure& failure : failures) add_as_facts(failure.expectation, candidates);

@@ -34,9 +34,16 @@ void give_needed_quiet(Confirmed& run) {
 
 std::optional<Confirmed> Confirmer::confirm(const Row& row, RunRequest request, TestResult first) {
   std::optional<TestResult> result = std::move(first);
-  if (result->found().waits.is_short && has_news(*result)) {
-    request = request_for(Purpose::full_ending);
-    result = run(row, request);
+  if (const measure::Waits& waits = result->found().waits;
+      (waits.is_short || waits.has_short_round) && has_news(*result)) {
+    std::optional<TestResult> full = run(row, request_for(Purpose::full_ending));
+    // Full waits shift the later rounds. A crash that they then miss has still happened.
+    if (waits.has_short_round && has_lasting_failure(*result) && full && !has_news(*full)) {
+      std::erase_if(result->bugs, [](const verdict::Failure& bug) { return bug.may_mend(); });
+    } else {
+      request = request_for(Purpose::full_ending);
+      result = std::move(full);
+    }
   }
   if (result) result = with_true_hangs(row, request, *std::move(result));
   if (!result) return {};

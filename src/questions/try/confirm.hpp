@@ -5,7 +5,7 @@
 // A run of a search takes shortcuts: see programs/purpose.hpp. `confirm` takes them back, always in this
 // order:
 //
-// 1. A new failure after a short ending runs again with a full ending.
+// 1. A new failure after a short ending or a short round runs again with full waits.
 // 2. A new hang runs again with the full bound for its node. If the node only computes long, the run is made
 //    again, and no later run has the short bound.
 // 3. A new failure that time may mend gets a longer wait, unless the run has had that.
@@ -105,7 +105,7 @@ class Confirmer {
   std::set<std::pair<std::string, bool>> seen_;  // Each has a signature, and whether it is new.
   std::set<std::string> true_hangs_;  // The hangs with these signatures have outlasted the full bound.
   std::map<std::string, Duration> mended_after_;  // See measure::Waits.
-  Duration quiet_ = kUsualQuiet;
+  Duration quiet_ = std::max(kUsualQuiet, subject_.server() ? 0 : subject_.file.clients.quiet.value_or(0));
   Duration longest_wait_ = 0;  // The last lesson of slowness in `memory_`.
   bool computes_long_ = false;
 };

@@ -20,53 +20,49 @@ namespace {
 
 using search::Threshold;
 
-std::string length_in_words(const Threshold& threshold, const search::TestCase& test, std::string_view verb) {
+std::string length_in_words(const Threshold& threshold, const search::TestCase& test) {
   const std::string noun = noun_of(*std::ranges::find(test.steps, threshold.step, &search::Step::name));
   const std::string what = noun + (noun.starts_with("a ") ? " of" : " for");
   const std::string fails = format_duration(threshold.fails);
   if (threshold.passes)
-    return fmt::format("survives {} {}, {} from {} on", what, format_duration(*threshold.passes), verb,
-                       fails);
-  return fmt::format("{} with {} {}{}", verb, what, fails,
+    return fmt::format("survives {} {}, fails from {} on", what, format_duration(*threshold.passes), fails);
+  return fmt::format("fails with {} {}{}", what, fails,
                      threshold.is_least ? "" : "; less may be enough: no shorter one was seen to pass");
 }
 
 /// Says "survives" only of a run that passed. Empty if there is nothing to say.
-std::string in_words(const Threshold& threshold, const search::TestCase& test, std::string_view verb,
-                     bool has_faults) {
-  if (threshold.of == Threshold::Of::length) return length_in_words(threshold, test, verb);
+std::string in_words(const Threshold& threshold, const search::TestCase& test, bool has_faults) {
+  if (threshold.of == Threshold::Of::length) return length_in_words(threshold, test);
   if (!threshold.passes) return "";
   switch (threshold.of) {
     case Threshold::Of::latency:
-      return fmt::format("survives a latency of {}, {} with {}",
-                         scenario::describe(scenario::node_of(search::kFastLinks)), verb,
+      return fmt::format("survives a latency of {}, fails with {}",
+                         scenario::describe(scenario::node_of(search::kFastLinks)),
                          scenario::describe(scenario::node_of(test.latency.value())));
     case Threshold::Of::quiet:
-      return fmt::format("survives a recovery period of {}, {} from {} on",
-                         format_duration(*threshold.passes), verb, format_duration(threshold.fails));
+      return fmt::format("survives a recovery period of {}, fails from {} on",
+                         format_duration(*threshold.passes), format_duration(threshold.fails));
     case Threshold::Of::knob:
-      return fmt::format("survives {0} = {1}, {2} with {0} = {3}", threshold.knob.name,
-                         scenario::describe(threshold.knob.choices.front()), verb,
+      return fmt::format("survives {0} = {1}, fails with {0} = {2}", threshold.knob.name,
+                         scenario::describe(threshold.knob.choices.front()),
                          scenario::describe(*test.choice_of(threshold.knob)));
 
     case Threshold::Of::deltas:
-      return fmt::format("survives deltas that all differ, {} with 0 to 4", verb);
+      return "survives deltas that all differ, fails with 0 to 4";
     case Threshold::Of::nodes:
       return fmt::format(
-          "survives {0} nodes, {1} from {2} nodes on{3}", *threshold.passes, verb, threshold.fails,
+          "survives {0} nodes, fails from {1} nodes on{2}", *threshold.passes, threshold.fails,
           has_faults ? "" : fmt::format("; if it is meant for {0}, add --nodes {0}", *threshold.passes));
     default:
-      return fmt::format("survives {} writes, {} from {} writes on", *threshold.passes, verb,
-                         threshold.fails);
+      return fmt::format("survives {} writes, fails from {} writes on", *threshold.passes, threshold.fails);
   }
 }
 
-std::vector<std::string> thresholds_in_words(const Smallest& found, const search::TestCase& test,
-                                             std::string_view verb) {
+std::vector<std::string> thresholds_in_words(const Smallest& found, const search::TestCase& test) {
   std::vector<std::string> lines;
-  if (found.steps.empty()) lines.push_back(fmt::format("{} without any fault", verb));
+  if (found.steps.empty()) lines.emplace_back("fails without any fault");
   for (const Threshold& threshold : found.thresholds)
-    if (std::string line = in_words(threshold, test, verb, !found.steps.empty());
+    if (std::string line = in_words(threshold, test, !found.steps.empty());
         !line.empty() && std::ranges::count(lines, line) == 0)
       lines.push_back(std::move(line));
   return lines;
@@ -193,6 +189,7 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
     failure.smallest =
         shrink(runner, scenario_of(row, subject), listener,
                {.most = work - kept_for_report,
+                .least_runs = work == 0 ? 0 : kLeastCandidates,
                 .keeps_nodes = subject.nodes.has_value(),
                 .signature = failure.bug.name,
                 .patience = work == 0 ? row.quiet() : failure.waited.value_or(row.quiet()),
@@ -203,7 +200,7 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
                 .wrap = [&listener](const runner::Run& world) { return listener.playing(world); }});
   if (runner.interrupted()) return;
   if (failure.smallest) {
-    std::vector<std::string> lines = thresholds_in_words(*failure.smallest, row.test, "fails");
+    std::vector<std::string> lines = thresholds_in_words(*failure.smallest, row.test);
     if (failure.smallest->steps.empty() && !subject.nodes && row.test.nodes < kUsualNodes)
       lines.push_back(fmt::format(
           "this run has {0} nodes, and calm passed with {1}; if the program needs {1}, add --nodes {1}",
@@ -242,7 +239,7 @@ bool examine_next_failure(Tester& tester) {
   const runner::Stopwatch stopwatch;
   examine(tester.runner, tester.subject, *failure,
           failure->further ? *failure->further : *tester.recorder.example_of(failure->bug), tester.listener,
-          tester.plan.keeps_going ? kToExamine / 4 : kToExamine, tester.confirmer.lessons_for(failure->stem));
+          kToExamine, tester.confirmer.lessons_for(failure->stem));
   tester.work_of_shrinking += failure->notes.work;
   if (failure->is_examined && !join_earlier_failure(tester, *failure)) {
     if (failure->further) tester.recorder.explain(failure->key_of_example(), failure->row, *failure->further);
@@ -257,22 +254,6 @@ bool examine_next_failure(Tester& tester) {
     if (!other.is_examined) join_earlier_failure(tester, other);
   if (shrunk.smallest) share_smallest_run(tester, shrunk);
   return true;
-}
-
-/// This only explains a warning, so it gets less work, and none if that would not pay for two runs.
-void examine_loss(Tester& tester, Loss& loss) {
-  constexpr std::uint64_t kToExplain = kToExamine / 8;
-  const Row row = loss.row;
-  loss.row.test.budget.reset();
-  if (2 * loss.work > kToExplain) return;
-  Subject promising = tester.subject;
-  promising.expectations = expectations_of(tester.subject, true, false);
-  if (const auto found = shrink(tester.runner, scenario_of(row, promising), tester.listener,
-                                {.most = kToExplain,
-                                 .keeps_nodes = tester.subject.nodes.has_value(),
-                                 .only_thresholds = true,
-                                 .lessons = {.to_show = kNever}}))
-    loss.thresholds = thresholds_in_words(*found, loss.row.test, "loses writes");
 }
 
 }  // namespace hearsay::questions

@@ -14,7 +14,4 @@ Counterexample* next_to_examine(Tester& tester);
 /// Examines that failure. Returns false if there is none.
 bool examine_next_failure(Tester& tester);
 
-/// Finds how much it takes to lose versions, for a program that may.
-void examine_loss(Tester& tester, Loss& loss);
-
 }  // namespace hearsay::questions

@@ -373,10 +373,9 @@ record::Test FixedRows::judge_held(const Confirmed& run) {
                                : lacks_traffic ? "does not apply: nodes sent each other " + row.if_idle
                                                : "no node noticed the fault: it hit no message"};
   }
-  const bool has_wrong_keys =
-      result.found().count_of(checks::kDiverged) + result.found().count_of(checks::kUndone) > 0;
-  if (is_late || result.loses_versions() || has_wrong_keys) tester_.note_pass(run);
-  if (has_wrong_keys && !result.loses_versions()) return {TestEnd::flawed};
+
+  if (is_late || result.loses_versions() || has_wrong_keys(result.found())) tester_.note_pass(run);
+  if (has_wrong_keys(result.found()) && !result.loses_versions()) return {TestEnd::flawed};
   const std::string text = (is_late ? how_it_held_late(run) : what_held(row, result)) + row.remark;
   if (result.loses_versions()) {
     tester_.warn(signature_of_loss(result), run, text, true, of_versions(row, result.outcome));

@@ -24,6 +24,9 @@ std::set<std::string> kinds_of_step(const Counterexample& failure) {
   return kinds;
 }
 
+/// A run that is not fully shrunk may still have the steps of several bugs.
+bool may_shrink(const Counterexample& failure) { return failure.smallest && failure.smallest->may_shrink; }
+
 /// Whether running nodes miss each other.
 bool is_split(const measure::Finding& finding) {
   const std::string& kind = finding.flaw.kind;
@@ -49,6 +52,7 @@ bool shows(const Counterexample& shrunk, const std::string& signature) {
 
 bool is_symptom_of(const Counterexample& other, const Counterexample& shrunk) {
   if (!shrunk.names_a_symptom || !other.names_a_symptom || !other.is_new()) return false;
+  if (may_shrink(shrunk) || may_shrink(other)) return false;
   if (other.run == shrunk.run && are_two_sides(other.finding, shrunk.finding)) return true;
   if (!shrunk.smallest) return false;
   const bool are_splits = is_split(other.finding) && is_split(shrunk.finding);
@@ -59,7 +63,7 @@ bool is_symptom_of(const Counterexample& other, const Counterexample& shrunk) {
     return true;
   if (other.smallest) return has_same_steps && shows(other, shrunk.bug.name) && shows(shrunk, other.bug.name);
   return (other.run == shrunk.run || is_candidate) && shows(shrunk, other.bug.name) &&
-         !shrunk.smallest->may_shrink && !shrunk.notes.without_target.contains(other.bug.name);
+         !shrunk.notes.without_target.contains(other.bug.name);
 }
 
 bool has_evidence_for(const Counterexample& shrunk, const Counterexample& other) {

@@ -36,7 +36,7 @@ search::TestCase blank_test(const Subject& subject, std::uint64_t seed) {
       .set_text("nodes", "command", subject.command)
       .set_text("cluster", "commit", "alive");
   if (subject.server())
-    test.quiet = subject.profile().quiet;
+    test.quiet = subject.quiet();
   else
     test.set_text("nodes", "speaks", "maelstrom").set_text("nodes", "workload", subject.workload);
 

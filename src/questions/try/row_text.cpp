@@ -38,7 +38,22 @@ std::string of_figure(const checks::Figure& figure, const Row& row, const measur
              : fmt::format("{} in {}", has_left ? "leave detected" : figure.in_row, shown_rounded(value));
 }
 
+/// It is empty unless the run has timed its writes, and half of them came after their deadline.
+std::string of_late_median(const Row& row, const TestResult& result) {
+  const measure::Summary summary = measure::summarize(result.outcome);
+  return row.test.is_timed && row.test.is_durable && !summary.latencies.empty() &&
+                 !measure::latency(summary, 0.5)
+             ? "p50 over " + format_duration(result.scenario.publish.deadline)
+             : "";
+}
+
 }  // namespace
+
+bool has_wrong_keys(const measure::Programs& found) {
+  return found.count_of(checks::kDiverged) + found.count_of(checks::kUndone) +
+             found.count_of(checks::kMisordered) >
+         0;
+}
 
 std::string of_versions(const Row& row, const measure::Outcome& outcome) {
   const measure::Programs& programs = outcome.programs.value();
@@ -48,10 +63,7 @@ std::string of_versions(const Row& row, const measure::Outcome& outcome) {
                        checks::losses_in(programs), summary.published,
                        shown_rounded(kUsualDeadline + row.quiet()),
                        row.test.steps.empty() ? "last write" : "faults");
-  if (programs.count_of(checks::kDiverged) + programs.count_of(checks::kUndone) +
-          programs.count_of(checks::kMisordered) >
-      0)
-    return fmt::format("some keys are wrong after {} writes", summary.published);
+  if (has_wrong_keys(programs)) return fmt::format("some keys are wrong after {} writes", summary.published);
   const bool has_excuses = programs.count_of(checks::kBehind) + programs.count_of(checks::kOutsiders) +
                                programs.count_of(checks::kUnsynced) + programs.count_of(checks::kDamaged) >
                            0;
@@ -84,6 +96,7 @@ std::string what_held(const Row& row, const TestResult& result) {
   std::vector<std::string> parts;
   if (!result.outcome.versions.empty() && (row.test.is_durable || result.has_judged_versions()))
     parts.push_back(of_versions(row, result.outcome));
+  parts.push_back(of_late_median(row, result));
   for (const checks::Figure* figure : checks::figures())
     parts.push_back(of_figure(*figure, row, result.found()));
   if (const auto differences = result.found().tally_of(checks::kDisagreements);
@@ -111,6 +124,7 @@ std::string in_brief(const Row& row, const TestResult& result,
   const measure::Programs& found = result.found();
   std::vector<std::string> parts;
   if (overtime) parts.push_back("recovered only within " + format_duration(overtime->quiet));
+  parts.push_back(of_late_median(row, result));
   if (found.count_of(checks::kRefused) > 0)
     parts.push_back(fmt::format("nodes acknowledged {} of {} writes", row.test.versions - found.unanswered,
                                 row.test.versions));

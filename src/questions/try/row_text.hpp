@@ -10,6 +10,9 @@
 
 namespace hearsay::questions {
 
+/// Whether a map has wrong values at the end, also if a fault excuses that.
+bool has_wrong_keys(const measure::Programs& found);
+
 /// Whether a fault silenced some node, and no other one ever declared it dead.
 bool goes_unnoticed(const Row& row, const TestResult& result);
 

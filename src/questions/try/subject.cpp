@@ -51,6 +51,8 @@ const Profile& Subject::profile() const {
   return table.at(static_cast<std::size_t>(file.programs.transport));
 }
 
+Duration Subject::quiet() const { return std::max(profile().quiet, file.clients.quiet.value_or(0)); }
+
 bool Subject::promises_delivery() const { return !expects_only_a_warning(*this, checks::kMissing); }
 
 Subject subject_of(const scenario::Scenario& scenario) {

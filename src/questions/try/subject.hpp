@@ -43,6 +43,9 @@ struct Subject {
   bool has_invariants() const { return server() && !server()->invariants.empty(); }
   bool is_map() const { return workload == scenario::kWorkloadOfMaps; }
 
+  /// The recovery period of a test. A description can only lengthen it.
+  Duration quiet() const;
+
   /// False if the file says that a lost version only warns.
   bool promises_delivery() const;
 };

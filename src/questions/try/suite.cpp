@@ -68,7 +68,7 @@ search::Menu menu_of(const Subject& subject, const search::Traffic& traffic) {
   search::Menu menu = {
       blank_test(subject, 1), subject.file,  subject.profile().scale(),
       subject.nodes,          subject.crash, !subject.has_versions() ? 0U : needs_writes ? 1U : 4U};
-  menu.blank.quiet = subject.profile().quiet;
+  menu.blank.quiet = subject.quiet();
   if (!subject.server() || subject.is_polled()) menu.blank.is_timed = false;
   if (!subject.server() && subject.keys.find("time") == nullptr)
     menu.blank.set_text("nodes", "time", "virtual");

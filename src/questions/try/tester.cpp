@@ -73,12 +73,7 @@ void Tester::warn(const Confirmed& run) {
     warn(checks::signature_of(warning), run, lead_of(run.row) + warning.text);
 }
 
-void Tester::note_pass(const Confirmed& run) {
-  note_survival(run.result, recorder.facts());
-  if (run.result.loses_versions() && !subject.promises_delivery() &&
-      (!trial.loss || is_simpler(run.row, trial.loss->row)))
-    trial.loss = {run.row, run.result.found().work};
-}
+void Tester::note_pass(const Confirmed& run) { note_survival(run.result, recorder.facts()); }
 
 void Tester::note_rare_lines(const Row& row, const TestResult& result) {
   if (!row.is_early || row.test.steps.size() != 1) return;
@@ -131,8 +126,9 @@ void Tester::note_failure(Counterexample failure, record::Example example, bool 
   Row row = failure.row;
   if (failure.waited) {
     row.test.quiet = *failure.waited;
-    example.thresholds = {fmt::format("waiting does not help: it still fails after {} without faults",
-                                      format_duration(*failure.waited))};
+    example.thresholds = {
+        fmt::format(R"(still fails after a wait of {}; "quiet" in [clients] sets a longer one)",
+                    format_duration(*failure.waited))};
   }
   example.scenario = failure.original = toml_of(row, subject);
   example.may_shrink = failure.is_new() && failure.can_shrink && trial.has_virtual_time;

@@ -26,8 +26,6 @@ Trial try_program(runner::Runner& runner, const TryPlan& plan, record::Record& r
   while (examine_next_failure(tester)) {
   }
   if (is_finished) recorder.finish(tester.must_stop());
-  if (recorder.has_new_failure() || !plan.warning.empty()) trial.loss.reset();
-  if (trial.loss && trial.has_virtual_time && !runner.interrupted()) examine_loss(tester, *trial.loss);
   return trial;
 }
 

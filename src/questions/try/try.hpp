@@ -72,13 +72,6 @@ struct Counterexample {
   bool is_new() const { return bug.of == record::Item::Of::failure; }
 };
 
-/// A run in which a program that does not promise delivery lost versions.
-struct Loss {
-  Row row;
-  std::uint64_t work = 0;
-  std::vector<std::string> thresholds = {};
-};
-
 /// Hears of each change of the record.
 class TryListener : public runner::Listener {
  public:
@@ -113,7 +106,6 @@ class TryListener : public runner::Listener {
 struct Trial {
   bool has_virtual_time = false;               ///< else each run takes seconds, and there is no search
   std::vector<Counterexample> failures = {};   ///< in the order in which they came
-  std::optional<Loss> loss = {};               ///< There is none after a new failure.
   measure::Effort effort = {};                 ///< It counts the runs whose results were used.
   std::map<std::string, Duration> spent = {};  ///< The wall time of each test, by its name.
 
@@ -128,6 +120,9 @@ struct Trial {
 Trial try_program(runner::Runner& runner, const TryPlan& plan, record::Record& record, TryListener& listener);
 
 inline constexpr std::uint64_t kToExamine = 400'000;  // The steps of work to shrink and explain one failure.
+
+/// Shrinking tries so many candidates, whatever they cost. Saving a large run costs even more.
+inline constexpr std::uint32_t kLeastCandidates = 40;
 
 /// Finds how much a failure takes, and its smallest run. It adds them to the example.
 /// Without `work`, it only finds the story of the run as it is.

@@ -142,10 +142,17 @@ class Turns final : private runner::Watch {
     tester_.listener.advanced(search_                          ? search_->share_done(rows_.work(), of_rows)
                               : tester_.trial.has_virtual_time ? of_rows / 2
                                                                : of_rows);
-    if (const Turn& turn = turns_[index]; turn.round)
-      line.say(fmt::format("searching: {} runs done", *turn.round));
-    else
-      line.say_now("trying " + turn.row.name);
+    const Turn& turn = turns_[index];
+    announced_ = turn.round ? fmt::format("searching: {} runs done", *turn.round) : "trying " + turn.row.name;
+    since_announced_ = {};
+    turn.round ? line.say(announced_) : line.say_now(announced_);
+  }
+
+  /// A run that takes long shows how far it has come.
+  void progress(const engine::Progress& progress) override {
+    if (since_announced_.passed() >= 2 * kSecond)
+      tester_.listener.progress(
+          fmt::format("{}; at {}s, {} messages", announced_, progress.now / kSecond, progress.sent));
   }
 
   bool skips(std::size_t index) override {
@@ -158,6 +165,8 @@ class Turns final : private runner::Watch {
   Tester& tester_;
   FixedRows rows_;
   std::optional<Search> search_;
+  std::string announced_;
+  runner::Stopwatch since_announced_;
   std::uint64_t size_of_rows_ = 0;
   std::uint64_t size_done_ = 0;
   std::uint64_t work_ = 0;                     // The turns so far have taken this work.

@@ -1,0 +1,146 @@
+// A found failure repeats, and the output claims only what a run has shown.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/cli/servers.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::ContainsRegex;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class FoundFailures : public WithServers {
+ protected:
+  /// Two nodes beat once a second, and run `step` at each event. `back` is when the peer last returned. A
+  /// request gets `status`.
+  std::string pair(const std::string& step, const std::string& more = "") const {
+    folder_.write("node.py", R"(import sys, time, select, posix
+from _socket import *
+me, peer = ((each, 7000) for each in sys.argv[1:])
+udp, tcp = socket(type=SOCK_DGRAM), socket()
+udp.bind(me); tcp.bind(me); tcp.listen()
+heard = was = back = due = 0
+lease, status, beat, start = 5, 'a b', b'beat', time.time()
+while 1:
+    ready = select.select([udp, tcp], [], [], max(0, due - time.time()))[0]
+    now, got = time.time(), udp in ready and udp.recv(999)
+    if got: back, heard = now if heard and not was else back, now
+    )" + step + R"(
+    if was != (was := now - heard < lease): print('up' if was else 'down', peer[0])
+    if now >= due: due = now + 1; udp.sendto(beat, peer)
+    if tcp in ready: client = socket(fileno=tcp._accept()[0]); client.recv(9); client.send(status.encode() + b'\n'); client.close()
+)");
+    return more + R"(
+cluster.nodes = 2
+nodes.command = 'python3 -Su node.py {address} {peer}'
+nodes.port = 7000
+nodes.forbid = '^BUG.*'
+nodes.members = { log = '^up (.+)', gone = '^down (.+)' }
+)";
+  }
+
+  static constexpr const char* kCut =
+      "fault = [{ kind = 'partition', between = [0, 1], at = '1s', for = '9s' }]\n";
+  static constexpr const char* kInvariants =
+      "nodes.invariants = { a = { send = '?', match = 'a' }, b = { send = '?', match = 'b' } }\n";
+};
+
+TEST_F(FoundFailures, TwoCommandsGiveANodeTheSameSeeds) {
+  const std::string it = pair(
+      "due or print(posix.getppid(), posix.kill(posix.getppid(), 0), posix.sysconf('SC_AVPHYS_PAGES'), "
+      "open('/proc/sys/kernel/random/uuid').read())");
+  for (const std::string name : {"one", "two"}) EXPECT_EQ(command("run", it, {"--keep", name}).exit_code, 0);
+  EXPECT_THAT(text_of(folder_.path("one/n0.log")),
+              ContainsRegex("[0-9a-f]{8}-.{4}-4.{3}-[89ab].{3}-[0-9a-f]{12}"));
+  EXPECT_EQ(text_of(folder_.path("one/n0.log")), text_of(folder_.path("two/n0.log")));
+}
+
+TEST_F(FoundFailures, ADifferenceDeepInAMessageIsShown) {
+  const std::string it = pair(
+      "due or (beat := bytes(300) + b'run %d' % (open('runs', 'a').write('x') * posix.stat('runs')[6]))");
+  EXPECT_THAT(command("run", it, {"--check-determinism"}).err,
+              ContainsRegex("from byte 289 on: .*x00run [0-9] .*from byte 289 on: .*x00run [0-9]"));
+}
+
+TEST_F(FoundFailures, AReplayThatPassesIsNamed) {
+  const std::string it =
+      pair("if back and not posix.access('seen', 0): posix.mkdir('seen'); print('BUG once')");
+  EXPECT_THAT(command("try", it, {"--only=partition"}).out, HasSubstr("did not show this failure"));
+  EXPECT_THAT(text_of(folder_.path("hearsay-failure/report.md")),
+              AllOf(HasSubstr("did not show this failure"), HasSubstr("BUG once")));
+}
+
+TEST_F(FoundFailures, AReportAcceptsAllThatItShows) {
+  const std::string it = pair("if back: status = '-'", kInvariants);
+  EXPECT_EQ(command("try", it, {"--only=partition"}).exit_code, 1);
+  std::string entries = text_of(folder_.path("hearsay-failure/report.md"));
+  entries.erase(0, entries.find("[[known]]"));
+  EXPECT_EQ(command("try", it + entries.substr(0, entries.find("```")), {"--only=partition"}).exit_code, 0);
+}
+
+TEST_F(FoundFailures, ShrinkKeepsTheSavedSignature) {
+  const std::string it = pair("if not due or back == now: print('BUG', 'late' if back else 'early')", kCut);
+  EXPECT_THAT(command("shrink", it).out, Not(HasSubstr("partition")));
+  folder_.write("it.signature", "forbidden: BUG late\n");
+  EXPECT_THAT(command("shrink", it).out, HasSubstr("kind = \"partition\""));
+}
+
+TEST_F(FoundFailures, AnInterruptedShrinkPrintsItsBestRun) {
+  const Ended ended =
+      command("shrink", pair("if back == now: open('ran', 'a'); print('BUG')\n"
+                             "    if not due and posix.access('ran', 0) and not posix.access('once', 0): "
+                             "open('once', 'a'); posix.kill(posix.getppid(), 15)",
+                             kCut));
+  EXPECT_EQ(ended.exit_code, 130);
+  EXPECT_THAT(ended.out, AllOf(HasSubstr("Shrinking was interrupted"), HasSubstr("kind = \"partition\"")));
+}
+
+TEST_F(FoundFailures, TheAdvisedRecoveryPeriodLetsASlowDetectorPass) {
+  const char* const slow =
+      "lease = 4500; due = due and (due if now < due else udp.sendto(beat, peer) * 0 + now + 60)";
+  const Ended failed = command("try", pair(slow), {"--only=dead machine"});
+  EXPECT_THAT(failed.out, AllOf(HasSubstr("after a wait of 1h; \"quiet\" in [clients]"),
+                                Not(HasSubstr("never detected"))));
+  EXPECT_EQ(command("try", pair(slow, "clients.quiet = '80m'"), {"--only=dead machine"}).exit_code, 0);
+}
+
+TEST_F(FoundFailures, AnEndlessExchangeBesideAFailureHasItsRate) {
+  const std::string it =
+      pair("if back == now or got == b'ask': status = '-'; udp.sendto(b'ask', peer)",
+           std::string(kCut) + kInvariants + "clients.quiet = '15s'\nnetwork.latency = '20ms'");
+  EXPECT_THAT(command("run", it).out, HasSubstr("nodes 0 and 1 still exchange 102 packets a second"));
+}
+
+TEST_F(FoundFailures, AnInvariantThatBreaksAgainWarns) {
+  const auto with_period = [this](const std::string& seconds) {
+    return command("run", pair("status = 'b' if back and (now - back) % " + seconds + " < 20 else 'a b'",
+                               std::string(kCut) + kInvariants))
+        .out;
+  };
+  EXPECT_THAT(with_period("60"),
+              AllOf(HasSubstr("breaks the invariant \"a\" again"), HasSubstr("verdict: pass")));
+  EXPECT_THAT(with_period("1e9"), AllOf(Not(HasSubstr("breaks")), HasSubstr("verdict: pass")));
+}
+
+TEST_F(FoundFailures, FalsePositivesWithoutAFaultWarn) {
+  const std::string it = pair("lease = 0 if 40 < now - start < 42 else 5", "run.length = '1m'");
+  EXPECT_THAT(command("run", it).out,
+              AllOf(HasSubstr("false positives without any fault"), HasSubstr("verdict: pass")));
+  EXPECT_THAT(command("run", it + fault("loss", "drop", "probability = '10%'")).out,
+              Not(HasSubstr("without any fault")));
+}
+
+TEST_F(FoundFailures, InitShowsACrash) {
+  folder_.write(
+      "falls.py",
+      "import _socket\nit = _socket.socket(); it.bind(('', 7000)); it.listen()\nraise KeyError('colour')");
+  EXPECT_THAT(hearsay({"init", "--node", "python3 -S falls.py"}, {.folder = folder_.path("")}).out,
+              HasSubstr("KeyError: 'colour'"));
+}
+
+}  // namespace
+}  // namespace hearsay::cli
