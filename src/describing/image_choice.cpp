@@ -12,6 +12,7 @@
 #include "programs/host/private_paths.hpp"
 #include "programs/images/build.hpp"
 #include "programs/images/image.hpp"
+#include "programs/images/sources.hpp"
 #include "scenario/compose/service.hpp"
 #include "scenario/fault_writer.hpp"
 #include "scenario/groups.hpp"
@@ -19,18 +20,43 @@
 namespace hearsay::describing {
 namespace {
 
-/// All builds come first, since a service may use the image of a later one. Returns why an image is not
-/// built, by its name.
-std::map<std::string, std::string> build_all(const scenario::Scenario& read) {
-  std::map<std::string, std::string> unbuilt;
-  for (const NodeId node : nodes_with_images(read))
-    if (const scenario::Container& own = container_of(read, node);
-        own.build && !images::has_pin(own.image) && !unbuilt.contains(own.image))
-      if (std::string why = read.programs.builds_images ? images::build_image(own.image, *own.build)
-                                                        : "\"build\" in [nodes] is false";
-          !why.empty())
-        unbuilt[own.image] = std::move(why);
-  return unbuilt;
+/// Returns the container of a node with the image that it asks for now.
+scenario::Container wanted_container(const scenario::Scenario& read, NodeId node) {
+  scenario::Container container = container_of(read, node);
+  if (!read.programs.pins_images && images::has_pin(container.image))
+    container.image.erase(container.image.rfind('#'));
+  return container;
+}
+
+/// Both maps have the names of images as their keys.
+struct Builds {
+  std::map<std::string, std::string> why_not;
+  std::map<std::string, std::string> built_as;  ///< Equal builds give one image, which has the first name.
+};
+
+/// All builds come first, since a service may use the image of a later one.
+Builds build_all(const scenario::Scenario& read) {
+  using Named = std::pair<scenario::ImageBuild, std::vector<std::string>>;
+  std::vector<Named> all;
+  Builds builds;
+  for (const NodeId node : nodes_with_images(read)) {
+    const scenario::Container own = wanted_container(read, node);
+    if (!own.build || images::has_pin(own.image)) continue;
+    if (images::file_named(own.image)) {
+      builds.why_not[own.image] = "its name is that of a file";
+      continue;
+    }
+    auto same = std::ranges::find(all, *own.build, &Named::first);
+    if (same == all.end()) same = all.insert(same, {*own.build, {}});
+    if (std::ranges::count(same->second, own.image) == 0) same->second.push_back(own.image);
+  }
+  for (const auto& [build, names] : all) {
+    const std::string why =
+        read.programs.builds_images ? images::build_image(names, build) : "\"build\" in [nodes] is false";
+    for (const std::string& name : names)
+      why.empty() ? builds.built_as[name] = names.front() : builds.why_not[name] = why;
+  }
+  return builds;
 }
 
 const images::Image& image_for(const scenario::Container& container, const std::string& why_unbuilt) try {
@@ -53,7 +79,7 @@ std::string doubt_of(const scenario::Container& container, const images::Image& 
                                     : "may be old. Hearsay takes the cached copy, since " + image.why_cached;
   }
   if (chosen.contains(image.pinned())) return "";
-  constexpr std::string_view kRemedy = R"(remove "#sha256:…" from each "image" in the scenario)";
+  constexpr std::string_view kRemedy = "add --set nodes.pinned=false";
   if (images::is_replaced(image))
     return fmt::format("has changed, but this scenario runs the earlier image. To run the new one, {}",
                        kRemedy);
@@ -72,10 +98,12 @@ void add_healthcheck_of(const images::Image& image, scenario::Table& service) {
 
 Completion with_images(scenario::Table tree, const scenario::Scenario& read) {
   host::PrivatePaths::check_for_images();
-  std::map<std::string, std::string> unbuilt = build_all(read);
+  auto [unbuilt, built_as] = build_all(read);
+  tree.table_at("nodes").erase("pinned");  // A failure of this run must name its own images.
   std::set<std::string> caveats;
   for (const NodeId node : nodes_with_images(read)) {
-    const scenario::Container& container = container_of(read, node);
+    scenario::Container container = wanted_container(read, node);
+    if (built_as.contains(container.image)) container.image = built_as.at(container.image);
     const images::Image& image = image_for(container, unbuilt[container.image]);
     if (const std::string doubt = doubt_of(container, image, unbuilt[container.image]); !doubt.empty())
       caveats.insert(printable(fmt::format("The image {} {}", image.name, doubt)));

@@ -27,6 +27,22 @@ bool says_the_same(const std::string& a, const std::string& b) {
   return a == b || (share && share == parse_share(b));
 }
 
+/// Compose names images and hosts after the project, and that after its folder. So only the id of an image
+/// counts, and hosts count only if they are more than renamed.
+bool is_only_renamed(const std::string& key, const Keys& before, const Keys& now) {
+  constexpr std::string_view kNames = "nodes.names.";
+  const auto named_nodes = [&](const Keys& keys) {
+    std::multiset<std::string> all;
+    for (const auto& [name, nodes] : keys)
+      if (name.starts_with(kNames)) all.insert(nodes);
+    return all;
+  };
+  if (!before.contains(key) || !now.contains(key))
+    return key.starts_with(kNames) && named_nodes(before) == named_nodes(now);
+  const auto id_in = [&key](const Keys& keys) { return keys.at(key).substr(keys.at(key).rfind('#') + 1); };
+  return key.ends_with(".image") && id_in(before) == id_in(now);
+}
+
 void tell_changes(const Block& before, const std::string& program, Comparison& work) {
   if (before.program != program)
     work.told.push_back(fmt::format("{} {}, this is {}",
@@ -41,6 +57,8 @@ void tell_changes(const Block& before, const std::string& program, Comparison& w
       return found == keys.end() ? "not set" : shortened(found->second);
     };
     if (says_the_same(value_in(before.keys), value_in(work.keys))) continue;
+    if (scenario::has_containers(work.scenario.programs) && is_only_renamed(key, before.keys, work.keys))
+      continue;
     const std::string was = value_in(before.keys);  // No scenario of today has its secrets.
     work.told.push_back(fmt::format(
         "{} was {}, now is {}", key,

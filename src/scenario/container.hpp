@@ -40,10 +40,14 @@ struct ImageBuild {
   std::optional<std::string> text = {};  ///< It takes the place of a Dockerfile.
   std::vector<std::string> options = {};
 
+  /// These images are built before, in this order. Each has its name.
+  std::vector<ImageBuild> bases = {};
+  std::string name = {};
+
   static bool is_remote(std::string_view context) {
     return context.find("://") != std::string_view::npos || context.starts_with("git@");
   }
-  friend auto operator<=>(const ImageBuild&, const ImageBuild&) = default;
+  friend bool operator==(const ImageBuild&, const ImageBuild&) = default;
 };
 
 /// What is left out comes from the image.
@@ -64,6 +68,7 @@ struct Container {
   std::map<std::string, Dependency> dependencies = {};  ///< The keys are the names of groups.
   std::optional<ImageBuild> build = {};
   std::string recognized = {};  ///< A first run has found this known server in it. It may be empty.
+  std::string cluster = {};     ///< See `cluster_of`.
 };
 
 /// Returns the number of a signal such as "SIGTERM", "TERM" or "15". It is 0 for any other text.

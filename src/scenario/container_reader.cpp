@@ -47,21 +47,33 @@ Mount read_mount(Node& node, std::vector<Problem>& problems) {
   return mount;
 }
 
+ImageBuild build_in(Node& table, bool is_base, std::vector<Problem>& problems) {
+  const auto& keys = declared<BuildKeys>();
+  Fields fields(std::get<Table>(table.value), table.where, " in \"build\"", problems);
+  ImageBuild build;
+  fields.require(keys.context, build.context);
+  fields.read(keys.dockerfile, build.dockerfile);
+  fields.read(keys.text, build.text);
+  fields.read(keys.args, build.options);
+  if (is_base) fields.require(keys.name, build.name);
+  if (Member* const bases = is_base ? nullptr : fields.take(keys.bases)) {
+    if (!bases->node.is_array_of<Table>())
+      fields.refuse(*bases, "must be " + keys.bases.allowed({}).text);
+    else
+      for (Node& each : std::get<Array>(bases->node.value))
+        build.bases.push_back(build_in(each, true, problems));
+  }
+  fields.finish();
+  return build;
+}
+
 std::optional<ImageBuild> read_build(Fields& container, std::vector<Problem>& problems) {
   Member* const member = container.take(declared<ContainerKeys>().build);
   Table* const table = member == nullptr ? nullptr : std::get_if<Table>(&member->node.value);
   if (member != nullptr && table == nullptr)
     container.refuse(*member, R"(must be a table, such as { context = "." })");
   if (table == nullptr) return {};
-  const auto& keys = declared<BuildKeys>();
-  Fields fields(*table, member->node.where, " in \"build\"", problems);
-  ImageBuild build;
-  fields.require(keys.context, build.context);
-  fields.read(keys.dockerfile, build.dockerfile);
-  fields.read(keys.text, build.text);
-  fields.read(keys.args, build.options);
-  fields.finish();
-  return build;
+  return build_in(member->node, false, problems);
 }
 
 /// Returns whether a group waits for itself, by way of others. `chain` has the groups that wait for this one.
@@ -168,6 +180,7 @@ std::optional<Container> read_container(Fields& nodes, std::vector<Problem>& pro
   fields.read(keys.first_run, container.needs_first_run);
   fields.read(keys.address, container.address);
   fields.read(keys.recognized, container.recognized);
+  fields.read(keys.cluster, container.cluster);
   container.build = read_build(fields, problems);
   read_entries(fields, keys.env, literal_text(), [&](const std::string& name, const std::string& value) {
     container.environment.push_back(name + '=' + value);

@@ -82,6 +82,7 @@ struct Programs {
 
   // Of servers as they are deployed.
   bool builds_images = true;
+  bool pins_images = true;
   bool groups_differ = false;            ///< in more than their commands. Then their nodes are fixed
   std::optional<Server> ungrouped = {};  ///< if they do: the server of all other nodes
   std::optional<Subnet> subnet = {};

@@ -132,6 +132,7 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
   fields.read(keys.start_within, programs.start_within);
   fields.read(keys.hangs_after, programs.hangs_after);
   fields.read(keys.build, programs.builds_images);
+  fields.read(keys.pinned, programs.pins_images);
   fields.take(keys.secrets);  // `reveal_secrets` has read it.
   fields.read(keys.absent, programs.absent);
   fields.read(keys.expires, programs.expires);

@@ -222,7 +222,8 @@ int TryPrinter::conclude(const questions::Trial& trial) {
       report::summary_of(tried.summary, outputs_.style(),
                          {.repeat = is_by_clock ? command_of_search(part_.rounds) : "",
                           .keep = [this](const record::Example& failure) { return command_to_keep(failure); },
-                          .spent = stopwatch_.passed()}));
+                          .spent = stopwatch_.passed(),
+                          .has_images = scenario::has_containers(subject_.file.programs)}));
   if (tried.summary.first_new() != nullptr)
     images::pin_used_images();  // JSON and parts hold its scenario, too.
   const int exit_code = outputs_.conclude(tried);

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -11,7 +13,6 @@
 #include "base/unicode.hpp"
 #include "programs/host/folder.hpp"
 #include "programs/images/image.hpp"
-#include "programs/images/sources.hpp"
 #include "programs/images/tool.hpp"
 
 namespace hearsay::images {
@@ -36,15 +37,27 @@ fs::path dockerfile_of(const scenario::ImageBuild& build) {
   return context / "Dockerfile";
 }
 
+/// A builder of Buildx may keep an image to itself, unless it gets --load. The classic builder refuses that
+/// option.
+bool uses_buildx() {
+  const char* const wanted = secure_getenv("DOCKER_BUILDKIT");
+  return (wanted == nullptr || (std::string_view(wanted) != "0" && lower_case(wanted) != "false")) &&
+         run_tool({"docker", "buildx", "version"}).has_succeeded;
+}
+
 /// Podman keeps a healthcheck only in Docker's format.
-void build_with(const std::string& engine, const std::string& name, const scenario::ImageBuild& build) {
+void build_with(const std::string& engine, const std::vector<std::string>& names,
+                const scenario::ImageBuild& build) {
+  const std::string& name = names.front();
   const bool is_remote = scenario::ImageBuild::is_remote(build.context);
   const host::Folder scratch;
   const std::string file = build.text  ? scratch.path() + "/Dockerfile"
                            : is_remote ? build.dockerfile
                                        : fs::absolute(dockerfile_of(build)).string();
   if (build.text) std::ofstream(file) << *build.text;
-  std::vector<std::string> words = {engine, "build", "--tag", name};
+  std::vector<std::string> words = {engine, "build"};
+  for (const std::string& each : names) words.insert(words.end(), {"--tag", each});
+  if (engine == "docker" && uses_buildx()) words.emplace_back("--load");
   if (engine == "podman") words.emplace_back("--format=docker");
   if (!file.empty()) words.insert(words.end(), {"--file", file});
   words.insert(words.end(), build.options.begin(), build.options.end());
@@ -59,18 +72,24 @@ void build_with(const std::string& engine, const std::string& name, const scenar
 
 }  // namespace
 
-std::string build_image(const std::string& name, const scenario::ImageBuild& build) {
+std::string build_image(const std::vector<std::string>& names, const scenario::ImageBuild& whole) {
+  for (const scenario::ImageBuild& base : whole.bases)
+    if (std::string why = build_image({base.name}, base); !why.empty()) return why;
+  const scenario::ImageBuild build = {whole.context, whole.dockerfile, whole.text, whole.options};
   static std::map<std::string, scenario::ImageBuild> built;
-  if (built.contains(name) && built.at(name) == build) return "";
-  if (file_named(name)) return "its name is that of a file";
+  if (std::ranges::all_of(
+          names, [&](const std::string& name) { return built.contains(name) && built.at(name) == build; }))
+    return "";
   const fs::path needed = build.text ? fs::path(build.context) : dockerfile_of(build);
   if (std::error_code error; !scenario::ImageBuild::is_remote(build.context) && !fs::exists(needed, error))
     return needed.lexically_normal().string() + " is missing";
   for (const char* const engine : {"docker", "podman"})
     if (run_tool({engine, "info"}).has_succeeded) {
-      build_with(engine, name, build);
-      built[name] = build;
-      forget_image(name);
+      build_with(engine, names, build);
+      for (const std::string& name : names) {
+        built[name] = build;
+        forget_image(name);
+      }
       return "";
     }
   return "neither Docker nor Podman answers";

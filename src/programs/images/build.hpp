@@ -2,13 +2,15 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "scenario/container.hpp"
 
 namespace hearsay::images {
 
-/// Builds the image with this name, once in a process, and says so on standard error. If there is no engine
-/// or no context, it returns that reason. Throws CannotRun if the build fails.
-std::string build_image(const std::string& name, const scenario::ImageBuild& build);
+/// Builds the bases of an image, and then the image with all these names, once in a process, and says so on
+/// standard error. If there is no engine or no context, it returns that reason. Throws CannotRun if the build
+/// fails.
+std::string build_image(const std::vector<std::string>& names, const scenario::ImageBuild& whole);
 
 }  // namespace hearsay::images

@@ -93,7 +93,7 @@ Image find_image(const std::string& written) {
   }
   refuse(
       fmt::format("it is {} now, but the scenario asks for {}, which the cache lacks. To take the new image, "
-                  "remove \"#sha256:…\" from \"image\"",
+                  "add --set nodes.pinned=false",
                   id, pin));
   return {};
 }

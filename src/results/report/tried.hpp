@@ -44,6 +44,7 @@ struct SearchEnding {
   std::function<std::string(const record::Example&)> keep = {};
 
   std::optional<Duration> spent = {};  ///< The wall time.
+  bool has_images = false;             ///< A saved failure pins them.
 };
 
 /// The last lines of a search: what it tested, each signature with the next commands, the counts, and the

@@ -81,6 +81,8 @@ std::string steps_for_failure(const record::Bug& bug, const record::Summary& sum
   if (!remarks.empty()) text += remark_on_step(fmt::format("{}", fmt::join(remarks, " ")), style);
   if (!failure.story.empty()) text += report_in(failure.folder);
   text += next_step("Reproduce", failure.repeat, style);
+  if (ending.has_images && !failure.folder.empty())
+    text += next_step("Test a fix", failure.repeat + " --set nodes.pinned=false", style);
   if (ending.keep) text += next_step("Save test", ending.keep(failure), style);
   for (const record::Example& each : more)
     text += next_step("Other steps", each.repeat, style) +

@@ -2,8 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 
+#include "base/text.hpp"
+#include "scenario/compose/service.hpp"
 #include "scenario/container.hpp"
 
 namespace hearsay::scenario::compose {
@@ -34,9 +37,17 @@ std::string secret_option(const Yaml& entry, const Project& project) {
                                    : "env=" + given["environment"].text);
 }
 
-}  // namespace
+/// Returns the service that a context such as "service:base" names, or null for any other context.
+const Yaml* service_of_context(const std::string& context, const Yaml& entry, const Project& project) {
+  constexpr std::string_view kPrefix = "service:";
+  if (!context.starts_with(kPrefix)) return nullptr;
+  const Yaml& service = project["services"][context.substr(kPrefix.size())];
+  if (!service)
+    fail(entry.where, fmt::format("there is no service {}", quote(context.substr(kPrefix.size()))));
+  return &service;
+}
 
-Table build_of(const Yaml& build, const Project& project, std::set<std::string>& ignored) {
+Table own_build_of(const Yaml& build, const Project& project, std::set<std::string>& ignored) {
   Table written;
   written.set_text("context",
                    context_at(build.is == Yaml::Is::map ? build["context"].text : text_of(build), project),
@@ -57,8 +68,12 @@ Table build_of(const Yaml& build, const Project& project, std::set<std::string>&
       for (const auto& [name, value] : assignments_in(entry, project))
         add("build-arg", fmt::format("{}={}", name, value));
     } else if (entry.key == "additional_contexts") {
-      for (const auto& [name, value] : assignments_in(entry, project))
-        add("build-context", name + '=' + context_at(value, project));
+      for (const auto& [name, value] : assignments_in(entry, project)) {
+        const Yaml* const base = service_of_context(value, entry, project);
+        add("build-context", name + '=' +
+                                 (base == nullptr ? context_at(value, project)
+                                                  : "docker-image://" + image_of(*base, project)));
+      }
     } else if (entry.key == "secrets") {
       for (const Yaml& each : list_of(entry)) add("secret", secret_option(each, project));
     } else if (entry.key == "ssh") {
@@ -68,6 +83,38 @@ Table build_of(const Yaml& build, const Project& project, std::set<std::string>&
     }
   }
   if (!options.empty()) written.set("args", std::move(options), build.where);
+  return written;
+}
+
+/// Adds each service that a build starts from, after its own bases. `chain` has those that wait for this
+/// build.
+void add_bases(const Yaml& build, const Project& project, std::vector<const Yaml*>& chain,
+               std::vector<const Yaml*>& bases) {
+  const Yaml& contexts = build["additional_contexts"];
+  for (const auto& [name, value] : assignments_in(contexts, project)) {
+    const Yaml* const base = service_of_context(value, contexts, project);
+    if (base == nullptr || !(*base)["build"] || std::ranges::count(bases, base) > 0) continue;
+    if (std::ranges::count(chain, base) > 0)
+      fail(contexts.where, fmt::format("the build of {} needs its own image", quote(base->key)));
+    chain.push_back(base);
+    add_bases((*base)["build"], project, chain, bases);
+    chain.pop_back();
+    bases.push_back(base);
+  }
+}
+
+}  // namespace
+
+Table build_of(const Yaml& build, const Project& project, std::set<std::string>& ignored) {
+  std::vector<const Yaml*> chain;
+  std::vector<const Yaml*> services;
+  add_bases(build, project, chain, services);
+  Array bases;
+  for (const Yaml* each : services)
+    bases.push_back({each->where, own_build_of((*each)["build"], project, ignored)
+                                      .set_text("name", image_of(*each, project), each->where)});
+  Table written = own_build_of(build, project, ignored);
+  if (!bases.empty()) written.set("bases", std::move(bases), build.where);
   return written;
 }
 

@@ -57,6 +57,10 @@ struct ContainerKeys : KeysOfTable {
   TypedKey<std::string> recognized = add(
       "recognized", plain_text("serf"),
       {R"(the known server that the first run has found; a pass then needs "members" or "read")", "none"});
+  TypedKey<std::string> cluster = add("cluster", plain_text("shop"),
+                                      {"services that are no members, and have the same text here, form a "
+                                       "further cluster that gets faults, too",
+                                       "their program, if they talk to each other beside a known server"});
 };
 
 struct BuildKeys : KeysOfTable {
@@ -70,6 +74,10 @@ struct BuildKeys : KeysOfTable {
       add("text", literal_text(), {"the text of the Dockerfile, in the place of a file", "none"});
   TypedKey<std::vector<std::string>> args =
       add("args", literal_words(), {"further options of `docker build`", "none"});
+  DeclaredKey bases = add("bases", "a list of tables with the keys of \"build\"",
+                          {"the images that are built before this one, in this order", "none"});
+  TypedKey<std::string> name =
+      add("name", plain_text("base:1"), {"the name of an image in \"bases\"", "none"});
 };
 
 struct MountKeys : KeysOfTable {

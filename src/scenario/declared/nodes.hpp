@@ -83,6 +83,10 @@ struct NodesKeys : KeysOfTable {
                                 "true; for try, only with --crash"});
   TypedKey<bool> build =
       add("build", yes_or_no(), {"whether Docker or Podman builds the services that have \"build\"", "true"});
+  TypedKey<bool> pinned =
+      add("pinned", yes_or_no(),
+          {"false ignores the \"#sha256:…\" of each image, so that a saved failure runs on the new build",
+           "true"});
   TypedKey<std::int64_t> date = add("date", date_of_start(),
                                     {"what the clocks of the nodes show at the start, in UTC; \"mounts\" "
                                      "begins after the newest mounted file",
