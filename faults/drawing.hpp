@@ -105,8 +105,20 @@ struct Stage {
     return all;
   }
 
-  /// So many nodes of that order are half of the cluster.
-  std::size_t half() const { return scenario::targets_among(program, nodes).size() / 2; }
+  /// Returns the first half of each cluster in that order.
+  std::vector<NodeId> half(const Draw& draw) const {
+    std::map<std::string, std::size_t> wanted;
+    for (const auto& [name, cluster] : scenario::clusters_among(program, nodes))
+      wanted[name] = cluster.size() / 2;
+    std::vector<NodeId> some;
+    for (const NodeId node : order(draw))
+      if (std::size_t& left = wanted[program.server ? cluster_of(scenario::server_of(program, node)) : ""];
+          left > 0) {
+        --left;
+        some.push_back(node);
+      }
+    return some;
+  }
 
   /// The key "nodes": the focus alone; or mostly that, but also two nodes, all, or one with a role.
   std::string one() const { return fmt::format("nodes = {}", focus); }

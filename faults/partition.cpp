@@ -107,30 +107,31 @@ class Partition final : public MessageFault {
   std::vector<std::uint8_t> crossing_;
 };
 
+std::string text_of_side(std::span<NodeId> nodes) {
+  std::ranges::sort(nodes);
+  return nodes.size() == 1 ? fmt::to_string(nodes[0]) : fmt::format("[{}]", fmt::join(nodes, ", "));
+}
+
+std::string drawn_halves(const Draw& draw, const Stage& stage) {
+  std::vector<NodeId> half = stage.half(draw);
+  return fmt::format("between = [{}, \"*\"]", text_of_side(half));
+}
+
 /// The key "between": the focus and `first` - 1 other nodes against `second` nodes; 0: against all others.
 /// With `is_focus_last`, the focus is among those others.
 std::string drawn_sides(const Draw& draw, const Stage& stage, std::uint64_t first, std::uint64_t second = 0,
                         bool is_focus_last = false) {
   std::vector<NodeId> all = stage.order(draw);
   if (is_focus_last) std::ranges::reverse(all);
-  const auto side = [&](std::uint64_t from, std::uint64_t count) {
-    const std::span nodes = std::span(all).subspan(from, count);
-    std::ranges::sort(nodes);
-    return count == 1 ? fmt::to_string(nodes[0]) : fmt::format("[{}]", fmt::join(nodes, ", "));
-  };
-  const std::string a = side(0, first);
-  const std::string b = second == 0 ? "\"*\"" : side(first, second);
+  const std::string a = text_of_side(std::span(all).first(first));
+  const std::string b = second == 0 ? "\"*\"" : text_of_side(std::span(all).subspan(first, second));
   return first > 1 && second > 1 ? fmt::format("between = [[{}, {}]]", a, b)
                                  : fmt::format("between = [{}, {}]", a, b);
 }
 
 std::vector<Drawing> drawings_of_partition() {
   return {
-      {.name = "split",
-       .noun = "a partition",
-       .keys = [](const Draw& draw, const Stage& stage) { return drawn_sides(draw, stage, stage.half()); },
-       .weight = 2,
-       .maelstrom_has_it = true},
+      {.name = "split", .noun = "a partition", .keys = drawn_halves, .weight = 2, .maelstrom_has_it = true},
       {.name = "alone",
        .noun = "a partition",
        .keys = [](const Draw& draw, const Stage& stage) { return drawn_sides(draw, stage, 1); },
@@ -156,7 +157,7 @@ std::vector<Drawing> drawings_of_partition() {
        .noun = "a missing route",
        .keys =
            [](const Draw& draw, const Stage& stage) {
-             return drawn_sides(draw, stage, draw.one_in(2, "alone") ? 1 : stage.half()) +
+             return (draw.one_in(2, "alone") ? drawn_sides(draw, stage, 1) : drawn_halves(draw, stage)) +
                     "\nhow = \"unreachable\"";
            },
        .crashes_many_programs = true},

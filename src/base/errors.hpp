@@ -51,4 +51,10 @@ class CannotRun : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+/// Without any fault, the servers have acknowledged no write over HTTP, and have not denied access either.
+class WritesFail : public CannotRun {
+ public:
+  using CannotRun::CannotRun;
+};
+
 }  // namespace hearsay

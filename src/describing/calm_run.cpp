@@ -42,7 +42,9 @@ Trouble trouble_of(runner::Runner& runner, const std::string& description,
   std::string_view why = error.what();
   why = why.substr(0, why.find('\n'));
   // A clause that ends with a colon leads to the next lines.
-  return {printable(why.ends_with(':') ? why.substr(0, why.rfind(';')) : why)};
+  return {printable(why.ends_with(':') ? why.substr(0, why.rfind(';')) : why),
+          {},
+          dynamic_cast<const WritesFail*>(&error) != nullptr};
 }
 
 }  // namespace hearsay::describing

@@ -20,6 +20,7 @@ Services services_after(runner::Runner& runner, const scenario::Table& tree, con
 struct Trouble {
   std::string why = {};  ///< This is the first line of what went wrong. It is empty if the run passed.
   std::optional<measure::Flaw> bug = {};  ///< The cluster has formed, and a check has found this.
+  bool writes_fail = false;               ///< See WritesFail.
 
   bool has_run() const { return why.empty() || bug; }
 };

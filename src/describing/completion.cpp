@@ -95,17 +95,17 @@ void tell_of_services(Notices& notices, const scenario::Scenario& read, const Se
   std::vector<std::string> all;
   for (const NodeId node : nodes_with_images(read))
     all.push_back(fmt::format("node {} is {}{}", node, name_of_service(read, node),
-                              services.empty()               ? ""
-                              : services[node].has_finished  ? " (a job, since it exits with 0)"
-                              : !services[node].is_addressed ? " (no other node talks to it by itself)"
-                                                             : ""));
+                              services.empty()                 ? ""
+                              : services[node].has_finished    ? " (a job, since it exits with 0)"
+                              : services[node].senders.empty() ? " (no other node talks to it by itself)"
+                                                               : ""));
   if (read.programs.groups_differ)
     notices.push_back(printable(fmt::format("{}: {}", read.file, fmt::join(all, ", "))));
 }
 
 bool is_silent(const Services& services) {
   return std::ranges::none_of(services, [](const auto& each) {
-    return each.has_crashed || (each.is_addressed && !each.has_finished);
+    return each.has_crashed || (!each.senders.empty() && !each.has_finished);
   });
 }
 

@@ -108,6 +108,8 @@ Access access_shown_by(const measure::Programs::Service& service, std::vector<Ta
         if (port == service.tcp.end()) access.refused.insert(key.as<scenario::Text>()->text);
     } else if (port != service.tcp.end()) {
       access.ports[usual_port_of(probes[i])] = *port;
+      if (const scenario::Text* const set = probes[i].find_text("selects"))
+        access.selected_by.insert(set->text);
       if (const scenario::Text* const value = probes[i].find_text("value")) {
         const scenario::Pattern pattern(probes[i].table_at("request").find_text("match")->text);
         access.keys.table_at("values").set_text(
@@ -144,7 +146,7 @@ std::map<NodeId, Access> probe(runner::Runner& runner, const Table& tree, const 
     std::erase_if(open, [&](const auto& each) {
       const auto& [node, guesses] = each;
       Access access = access_shown_by(answered.at(node), probes, guesses[guess]);
-      const bool is_in = access.ports.contains(usual_port_of(probes.front()));
+      const bool is_in = access.ports.contains(usual_port_of(probes.front())) || !access.selected_by.empty();
       if (is_in || guess == 0) all[node] = std::move(access);
       return is_in || guess + 1 == guesses.size();
     });

@@ -4,8 +4,10 @@
 //
 // [[probe]]        `request` must succeed on the port that stands for the usual `port`. Else the node gets no
 //                  request to that port, or with `for`, none of those keys. `value` names what its pattern
-//                  finds.
+//                  finds. `selects` names the nodes on which it succeeds, for `needs_all` and its like.
 // [[credentials]]  `find` has a pattern for each value, such as a password. The other keys belong to [nodes].
+//
+// It may also have `quiet`, a recovery period that follows the values, and a `caveat` about its writes.
 //
 // A probe says nothing about the state of the cluster. So a check whose probes succeed is always kept.
 #pragma once
@@ -24,9 +26,10 @@ namespace hearsay::describing {
 /// How one node can be asked.
 struct Access {
   std::map<std::int64_t, std::int64_t> ports =
-      {};                              ///< It has the node's own port for each usual one that answers.
-  std::set<std::string> refused = {};  ///< These keys of [nodes] do not work on it.
-  scenario::Table keys = {};           ///< It needs these keys of [nodes], such as "login" and "values".
+      {};                                  ///< It has the node's own port for each usual one that answers.
+  std::set<std::string> refused = {};      ///< These keys of [nodes] do not work on it.
+  scenario::Table keys = {};               ///< It needs these keys of [nodes], such as "login" and "values".
+  std::set<std::string> selected_by = {};  ///< See `selects`.
   bool needs_credentials = false;
 };
 

@@ -10,7 +10,9 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "base/units.hpp"
 #include "describing/calm_run.hpp"
+#include "describing/candidate.hpp"
 #include "describing/probes.hpp"
 #include "describing/shipped.hpp"
 #include "scenario/groups.hpp"
@@ -22,42 +24,6 @@ namespace {
 using scenario::Member;
 using scenario::Table;
 using Keys = std::vector<std::string>;
-
-/// Returns the [nodes] of a shipped description for one node: with its ports, and without what it cannot
-/// answer.
-Table requests_for(Table asks, const Access& access) {
-  const std::int64_t usual = std::get<std::int64_t>(asks.find("port")->node.value);
-  const auto is_out_of_reach = [&](Member& request) {
-    Table* const table = std::get_if<Table>(&request.node.value);
-    if (table == nullptr || (table->find("http") == nullptr && table->find("send") == nullptr)) return false;
-    Member* const port = table->find("port");
-    const auto own = access.ports.find(port == nullptr ? usual : std::get<std::int64_t>(port->node.value));
-    if (own != access.ports.end() && port != nullptr) port->node.value = own->second;
-    return own == access.ports.end();
-  };
-  const bool needs_identity = asks.find("identity") != nullptr;
-  for (const char* const key : {"invariants", "actions", "roles"})
-    std::erase_if(asks.table_at(key).members, is_out_of_reach);
-  std::erase_if(asks.members, is_out_of_reach);
-  std::erase_if(asks.members, [&](const Member& each) {
-    return access.refused.contains(each.key) ||
-           (each.node.as<Table>() != nullptr && each.node.as<Table>()->members.empty());
-  });
-  if (asks.find("write") == nullptr) asks.erase("read");
-  if (needs_identity && asks.find("identity") == nullptr) asks.erase("members");
-  access.ports.contains(usual) ? static_cast<void>(asks.set("port", access.ports.at(usual)))
-                               : asks.erase("port");
-  scenario::merge_nodes(asks, Table(access.keys));
-  return asks;
-}
-
-/// One known server that the containers may be.
-struct Candidate {
-  std::string program;
-  Table shipped;
-  std::map<NodeId, Table> asks = {};  ///< It has the nodes that can show their members or their data.
-  bool is_as_shipped = true;          ///< All nodes answer on the usual port, and without credentials.
-};
 
 class Recognition {
  public:
@@ -85,6 +51,11 @@ class Recognition {
     if (!has("members") && !has("write")) return false;
     if (has_job() && has_formed_) tree_ = with(tree_, {"setup"});
     name_unanswered_checks();
+    if (const scenario::Text* const caveat = server_.shipped.find_text("caveat");
+        caveat != nullptr && has("write"))
+      done_.caveats.push_back(caveat->text);
+    if (server_.quiet)
+      tree_.table_at("clients").set_missing("quiet", scenario::Text{format_duration(*server_.quiet), {}});
     if (has("write") && !loses_without_faults_) add_expectations();
     done_.notices.push_back(
         fmt::format("The containers run {}, so Hearsay uses the requests for that server: {}",
@@ -155,7 +126,7 @@ class Recognition {
   Trouble take_if_it_judges(const Keys& keys) {
     if (nodes_with(keys.front()) == 0) return {};
     Trouble trouble = trouble_with(keys);
-    if (trouble.has_run())
+    if (trouble.has_run() || trouble.writes_fail)
       take(keys);
     else
       done_.notices.push_back(
@@ -178,9 +149,9 @@ class Recognition {
         return;
       }
     }
-    loses_without_faults_ = take_if_it_judges({"write", "read"}).bug.has_value();
     take_if_it_judges({"agree"});
-    take_if_it_judges({"invariants"});
+    const bool was_sound = take_if_it_judges({"invariants"}).why.empty();
+    loses_without_faults_ = take_if_it_judges({"write", "read"}).bug.has_value() && was_sound;
   }
 
   void add_expectations() {
@@ -241,15 +212,19 @@ class Recognition {
   bool loses_without_faults_ = false;  // Then a lost version does not only warn.
 };
 
-/// Returns the nodes of the known program that most members run.
-std::vector<NodeId> nodes_of_known_program(const scenario::Scenario& read, const Services& services) {
+/// Returns the nodes of each known program that several members run. The most frequent one comes first.
+std::vector<std::vector<NodeId>> nodes_of_known_programs(const scenario::Scenario& read,
+                                                         const Services& services) {
   std::map<std::string_view, std::vector<NodeId>> known;
   for (const NodeId node : nodes_with_images(read))
     if (const auto servers = servers_behind(services.at(node).program);
         !servers.empty() && !services[node].tcp.empty() && scenario::server_of(read.programs, node).is_member)
       known[servers.front()->runs].push_back(node);
-  const auto most = std::ranges::max_element(known, {}, [](const auto& each) { return each.second.size(); });
-  return most == known.end() ? std::vector<NodeId>() : most->second;
+  std::vector<std::vector<NodeId>> all;
+  for (const auto& [program, nodes] : known)
+    if (nodes.size() > 1) all.push_back(nodes);
+  std::ranges::stable_sort(all, std::greater(), &std::vector<NodeId>::size);
+  return all;
 }
 
 /// A server may exit with 0 after a bad option, and then looks like a job.
@@ -257,52 +232,65 @@ void doubt_idle_jobs(const std::string& image, const scenario::Scenario& read, c
                      Completion& done) {
   for (const NodeId node : nodes_with_images(read))
     if (const scenario::Container& own = container_of(read, node);
-        services[node].has_finished && !services[node].is_addressed && !own.is_job && own.image == image)
+        services[node].has_finished && services[node].senders.empty() && !own.is_job && own.image == image)
       done.caveats.push_back(
           fmt::format("The service {} has the image of the servers, but exits without talking to them. "
                       "Hearsay treats it as a job",
                       name_of_service(read, node)));
 }
 
-Candidate probed(runner::Runner& runner, const Table& tree, const scenario::Scenario& read,
-                 const KnownServer& known, const std::vector<NodeId>& nodes, const Services& services) {
-  Candidate server = {std::string(known.program), asking_of(known)};
-  const Table& usual = server.shipped.table_at("nodes");
-  const std::int64_t port = std::get<std::int64_t>(usual.find("port")->node.value);
-  for (const auto& [node, access] : probe(runner, tree, read, server.shipped, nodes, services))
-    if (Table asks = requests_for(usual, access);
-        asks.find("members") != nullptr || asks.find("write") != nullptr) {
-      server.asks[node] = std::move(asks);
-      server.is_as_shipped &= !access.needs_credentials && !scenario::server_of(read.programs, node).login &&
-                              access.ports.contains(port) && access.ports.at(port) == port;
-    }
-  return server;
+void mark_recognized(const std::vector<NodeId>& nodes, const scenario::Scenario& read,
+                     const Services& services, Completion& done) {
+  const std::string program(servers_behind(services[nodes.front()].program).front()->runs);
+  for (const NodeId node : nodes)
+    table_of_node(done.tree, read, node).table_at("container").set_text("recognized", program);
+  doubt_idle_jobs(container_of(read, nodes.front()).image, read, services, done);
+}
+
+void name_unchecked_services(const Candidate& server, const scenario::Scenario& read,
+                             const Services& services, Completion& done) {
+  std::set<std::string> names;
+  for (const NodeId node : nodes_with_images(read))
+    if (!server.asks.contains(node) && !services[node].has_finished &&
+        scenario::server_of(read.programs, node).is_member)
+      names.insert(name_of_service(read, node));
+  if (!names.empty())
+    done.caveats.push_back(fmt::format(
+        "Hearsay did not check the members or the data of {}: they do not answer the requests for {}",
+        fmt::join(names, ", "), server.program));
 }
 
 }  // namespace
 
 Recognized recognize(runner::Runner& runner, Completion& done, const scenario::Scenario& read,
                      const FirstRun& first) {
-  const std::vector<NodeId> nodes = nodes_of_known_program(read, first.services);
-  if (nodes.size() < 2) return Recognized::nothing;
-  const std::vector<const KnownServer*> servers = servers_behind(first.services[nodes.front()].program);
-  for (const NodeId node : nodes)
-    table_of_node(done.tree, read, node)
-        .table_at("container")
-        .set_text("recognized", std::string(servers.front()->runs));
-  doubt_idle_jobs(container_of(read, nodes.front()).image, read, first.services, done);
-  for (const KnownServer* known : servers) {
-    Candidate server = probed(runner, done.tree, read, *known, nodes, first.services);
-    std::set<std::string> unasked;
-    for (const NodeId node : nodes)
-      if (!server.asks.contains(node)) unasked.insert(name_of_service(read, node));
-    if (server.asks.size() < 2 || !Recognition(runner, done, read, first, std::move(server)).add()) continue;
-    if (!unasked.empty())
-      done.caveats.push_back(fmt::format(
-          "Hearsay did not check the members or the data of {}: they do not answer the requests for {}",
-          fmt::join(unasked, ", "), known->program));
-    return Recognized::with_checks;
+  const std::set<NodeId> gossiping = gossiping_nodes(read, first.services);
+  std::optional<Completion> unchecked;
+  for (const std::vector<NodeId>& nodes : nodes_of_known_programs(read, first.services)) {
+    // Servers that never talk, beside services that do, are a cluster only if Hearsay can join them.
+    const bool are_idle = !gossiping.empty() && !talk_to_each_other(nodes, first.services);
+    Completion marked = done;
+    mark_recognized(nodes, read, first.services, marked);
+    for (const KnownServer* known : servers_behind(first.services[nodes.front()].program)) {
+      if (are_idle && asking_of(*known).table_at("nodes").find("setup") == nullptr) continue;
+      const Candidate server = probed(runner, marked.tree, read, *known, nodes, first.services);
+      if (server.asks.size() < 2 || !Recognition(runner, marked, read, first, server).add()) continue;
+      done = std::move(marked);
+      for (const NodeId node : gossiping)
+        if (std::ranges::count(nodes, node) == 0)
+          table_of_node(done.tree, read, node)
+              .table_at("container")
+              .set_missing("cluster", scenario::Text{first.services[node].program, {}});
+      name_unchecked_services(server, read, first.services, done);
+      return Recognized::with_checks;
+    }
+    if (are_idle)
+      for (const NodeId node : nodes) table_of_node(done.tree, read, node).set("member", false);
+    else if (!unchecked)
+      unchecked = std::move(marked);
   }
+  if (!unchecked) return Recognized::nothing;
+  done = *std::move(unchecked);
   return Recognized::without_checks;
 }
 

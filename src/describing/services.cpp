@@ -41,4 +41,24 @@ std::string without_faults(const scenario::Table& tree) {
   return scenario::to_toml(calm);
 }
 
+bool talk_to_each_other(const std::vector<NodeId>& nodes, const Services& services) {
+  for (const NodeId one : nodes)
+    for (const NodeId other : nodes)
+      if (one != other && services.at(one).senders.contains(other)) return true;
+  return false;
+}
+
+std::set<NodeId> gossiping_nodes(const scenario::Scenario& read, const Services& services) {
+  std::vector<NodeId> members = nodes_with_images(read);
+  std::erase_if(members, [&](NodeId node) {
+    return services.at(node).program.empty() || !scenario::server_of(read.programs, node).is_member;
+  });
+  std::set<NodeId> all;
+  for (const NodeId one : members)
+    for (const NodeId other : members)
+      if (services[one].program == services[other].program && talk_to_each_other({one, other}, services))
+        all.insert(one);
+  return all;
+}
+
 }  // namespace hearsay::describing

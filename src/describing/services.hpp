@@ -3,6 +3,7 @@
 // A description with images, as a tree that Hearsay completes.
 
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,12 @@ std::string name_of_service(const scenario::Scenario& read, NodeId node);
 
 /// It has what a run has shown of each node.
 using Services = std::vector<measure::Programs::Service>;
+
+/// Whether one of these nodes has sent a packet to another one of them.
+bool talk_to_each_other(const std::vector<NodeId>& nodes, const Services& services);
+
+/// Returns the members that talk to another member with the same program.
+std::set<NodeId> gossiping_nodes(const scenario::Scenario& read, const Services& services);
 
 /// Whether the image of a node has a program.
 using HasProgram = std::function<bool(NodeId node, const std::string& program)>;

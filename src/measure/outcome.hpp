@@ -249,8 +249,8 @@ struct Programs {
   struct Service {
     bool has_finished = false;  ///< It has exited with 0.
     bool has_crashed = false;
-    bool is_addressed = false;  ///< Another node has sent it a packet.
-    std::string program = {};   ///< Its process with sockets was started by this name, cut to 15 bytes.
+    std::set<NodeId> senders = {};  ///< These nodes have sent it a packet.
+    std::string program = {};       ///< Its process with sockets was started by this name, cut to 15 bytes.
     std::set<std::uint16_t> tcp = {};
     std::set<std::uint16_t> udp = {};
     std::map<std::string, std::string> answers =

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -143,6 +144,11 @@ class Cluster {
   /// it all the same.
   void set_late(NodeId node, bool is_listed);
   bool has_joined(NodeId node) const { return !of(node).is_late || of(node).started > 0; }
+  /// Returns "node 3", with the name of its service if it has one.
+  std::string in_words(const std::set<NodeId>& nodes) const {
+    return scenario::nodes_in_words(programs_, nodes);
+  }
+
   NodeId first() const;
 
   /// What faults did to the nodes. A pause stops only the node's program. A skew changes the clock of its

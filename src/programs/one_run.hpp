@@ -16,6 +16,7 @@ struct OneRun {
 
   /// If no write was acknowledged, or no read showed anything: the error, should faults not be the reason.
   std::string why_blind = {};
+  bool do_writes_fail = false;
 
   // A run without faults has the measurement that its purpose asks for, unless it was broken off.
   std::optional<history::Calm> calm = {};

@@ -57,6 +57,7 @@ class BufferedRun final : private engine::Observer, private measure::EventSink {
     OneRun run = run_once(scenario_, *this, is_virtual ? &transcript_ : nullptr, open_until_);
     outcome_ = std::move(run.outcome);
     why_blind_ = std::move(run.why_blind);
+    do_writes_fail_ = run.do_writes_fail;
   }
 
   measure::Outcome& outcome() { return outcome_; }
@@ -70,6 +71,7 @@ class BufferedRun final : private engine::Observer, private measure::EventSink {
   }
 
   const std::string& why_blind() const { return why_blind_; }
+  bool do_writes_fail() const { return do_writes_fail_; }
   bool has_logs() const { return !scenario_.programs.logs.empty(); }
 
   /// Runs it again in virtual time, and notes whether that is the same. The logs then go to this folder.
@@ -142,6 +144,7 @@ class BufferedRun final : private engine::Observer, private measure::EventSink {
   Transcript transcript_;
   measure::Outcome outcome_;
   std::string why_blind_;
+  bool do_writes_fail_ = false;
   std::vector<Version> published_;
   std::vector<Learned> learned_;
   std::vector<measure::Event> events_;
@@ -214,6 +217,7 @@ class OneSeed {
     SecondRuns controls(scenario_, unobserved_runs(observer_, is_virtual_, kNever));
     const std::string why = scenario_.faults.empty() ? blind.why_blind() : controls.why_blind();
     controls.report(blind.found());
+    if (scenario_.faults.empty() && blind.do_writes_fail()) throw WritesFail(why);
     if (!why.empty()) throw CannotRun(why);
   }
 

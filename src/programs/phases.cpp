@@ -126,7 +126,7 @@ class Phases : private AfterTheRead {
     world_.finish(why_broken_off(), std::bind_front(&SecondRuns::without, &second_runs_));
 
     outcome.interrupted |= interrupted_ || observer_.interrupted();
-    return {std::move(outcome), has_crashed ? "" : std::move(why_blind)};
+    return {std::move(outcome), has_crashed ? "" : std::move(why_blind), world_.client().do_writes_fail()};
   }
 
   void run_phases(std::initializer_list<void (Phases::*)()> phases) try {
@@ -149,6 +149,8 @@ class Phases : private AfterTheRead {
     world_.start_all();
     await(scenario_.programs.start_within + (world_.cluster().is_virtual() ? World::kStartsWithin : 0),
           [&] { return client.forms(); });
+    if (scenario_.programs.server && goes_on() && client.forms() != kNever && client.forms() > now())
+      step_until(client.forms());
     if (!goes_on()) return;
     if (client.forms() > now()) throw CannotRun(client.why_not_formed());
     world_.history().add(history::PhaseChange{now(), history::Phase::idle});

@@ -14,6 +14,7 @@
 #include "programs/workload/map.hpp"
 #include "questions/story.hpp"
 #include "results/report/table.hpp"
+#include "scenario/groups.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -24,10 +25,10 @@ std::string time_in_story(Tick at) {
   return format_duration(std::max<Tick>(at, 0) / kMillisecond * kMillisecond);
 }
 
-std::string nodes_in_words(const std::set<NodeId>& nodes) {
+std::string named(const scenario::Scenario& scenario, const std::set<NodeId>& nodes) {
   constexpr std::size_t kMostNamed = 5;
   if (nodes.size() > kMostNamed) return fmt::format("{} nodes", nodes.size());
-  return fmt::format("node{} {}", nodes.size() == 1 ? "" : "s", fmt::join(nodes, ", "));
+  return scenario::nodes_in_words(scenario.programs, nodes);
 }
 
 }  // namespace
@@ -60,22 +61,26 @@ std::string Wording::sentence(const Passage& passage) const {
   const Event& event = *passage.first;
   if (is_window(event)) return words_of_window(event);
   if (event.connection.is_event())
-    return fmt::format("node {} {}{}{}", event.from, event.connection.words(fmt::format("node {}", event.to)),
-                       passage.fate.empty() ? "" : ": ", passage.fate);
-  if (!is_send(event) && !event.type.empty()) return fmt::format("node {} {}", event.to, event.type);
-  if (event.kind == Event::Kind::down) return fmt::format("node {} goes down", event.to);
+    return fmt::format("{} {}{}{}", named(scenario_, {event.from}),
+                       event.connection.words(named(scenario_, {event.to})), passage.fate.empty() ? "" : ": ",
+                       passage.fate);
+  if (!is_send(event) && !event.type.empty())
+    return fmt::format("{} {}", named(scenario_, {event.to}), event.type);
+  if (event.kind == Event::Kind::down) return fmt::format("{} goes down", named(scenario_, {event.to}));
   if (event.kind == Event::Kind::up)
-    return fmt::format("node {} is {}", event.to, scenario_.programs.server ? "ready" : "up again");
+    return fmt::format("{} is {}", named(scenario_, {event.to}),
+                       scenario_.programs.server ? "ready" : "up again");
   if (event.is_outdated)
-    return fmt::format("node {} knows only an earlier incarnation of {}", event.from,
-                       nodes_in_words(passage.receivers));
+    return fmt::format("{} knows only an earlier incarnation of {}", named(scenario_, {event.from}),
+                       named(scenario_, passage.receivers));
   if (is_belief(event))
-    return fmt::format("node {} marks {} as {}", event.from, nodes_in_words(passage.receivers),
+    return fmt::format("{} marks {} as {}", named(scenario_, {event.from}),
+                       named(scenario_, passage.receivers),
                        event.kind == Event::Kind::believes_alive ? "alive" : "dead");
   if (is_send(event))
-    return fmt::format("{} send{} {} to node {}: {}", nodes_in_words(passage.senders),
-                       passage.senders.size() == 1 ? "s" : "", what_is_sent(passage), event.to,
-                       passage.fate.empty() ? "it arrives" : passage.fate);
+    return fmt::format("{} send{} {} to {}: {}", named(scenario_, passage.senders),
+                       passage.senders.size() == 1 ? "s" : "", what_is_sent(passage),
+                       named(scenario_, {event.to}), passage.fate.empty() ? "it arrives" : passage.fate);
   const workload::Kind& kind = workload::kind_named(scenario_.programs.workload);
   if (passage.times > 1 && !tells(event))
     return kind.is_sum()                                  ? "a client adds a number"
@@ -83,14 +88,14 @@ std::string Wording::sentence(const Passage& passage) const {
                                                           : "a client makes another write";
   if (scenario::is_map(scenario_)) {
     const workload::Access access = workload::access_of(scenario_, event.version);
-    return fmt::format("a client {} key {} at node {}",
+    return fmt::format("a client {} key {} at {}",
                        access.deletes ? "deletes" : fmt::format("writes {} to", event.version), access.key,
-                       event.to);
+                       named(scenario_, {event.to}));
   }
   if (kind.is_sum())
-    return fmt::format("a client adds {} at node {}", workload::value_of(kind, scenario_, event.version),
-                       event.to);
-  return fmt::format("node {} gets version {} from a client", event.to, event.version);
+    return fmt::format("a client adds {} at {}", workload::value_of(kind, scenario_, event.version),
+                       named(scenario_, {event.to}));
+  return fmt::format("{} gets version {} from a client", named(scenario_, {event.to}), event.version);
 }
 
 /// "gossip" with versions 1, 2

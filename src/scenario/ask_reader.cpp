@@ -111,6 +111,9 @@ class AskReader {
     read_within();
     read_own(keys_.calm, ask_.calm);
     read_own(keys_.except, ask_.except);
+    read_own(keys_.needs_all, ask_.needs_all);
+    read_own(keys_.needs_any, ask_.needs_any);
+    read_own(keys_.needs_quorum, ask_.needs_quorum);
     if (std::string severity; read_own(keys_.severity, severity)) ask_.only_warns = severity == "warn";
     Member* const effect = keys_.effect.is_in(kind()) ? fields_.take(keys_.effect) : nullptr;
     if (effect != nullptr && effect->node.as<Table>() == nullptr)

@@ -48,6 +48,24 @@ std::vector<NodeId> targets_among(const Programs& programs, NodeId nodes) {
   return some.size() < 2 ? all : some;
 }
 
+std::map<std::string, std::vector<NodeId>> clusters_among(const Programs& programs, NodeId nodes) {
+  std::map<std::string, std::vector<NodeId>> all;
+  for (const NodeId node : targets_among(programs, nodes))
+    all[programs.server ? cluster_of(server_of(programs, node)) : ""].push_back(node);
+  return all;
+}
+
+std::string nodes_in_words(const Programs& programs, const std::set<NodeId>& nodes) {
+  std::string text = nodes.size() == 1 ? "node " : "nodes ";
+  for (const NodeId node : nodes) {
+    text += (node == *nodes.begin() ? "" : ", ") + std::to_string(node);
+    if (const Group* const group = group_of(programs, node);
+        group != nullptr && !group->name.empty() && has_containers(programs))
+      text += " (" + group->name + ')';
+  }
+  return text;
+}
+
 bool has_fixed_addresses(const Programs& programs) {
   return std::ranges::any_of(servers_in(programs), [](const Server* each) {
     return each->one_host || (each->container && each->container->address);

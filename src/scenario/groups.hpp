@@ -2,6 +2,8 @@
 
 // What holds for one node, if groups of nodes differ.
 
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,6 +34,12 @@ bool has_jobs(const Programs& programs);
 /// Returns those of the first `nodes` nodes at which faults aim: all but the side services. If fewer than two
 /// are left, it returns all.
 std::vector<NodeId> targets_among(const Programs& programs, NodeId nodes);
+
+/// Returns those targets by the name of their cluster. That of the members is empty.
+std::map<std::string, std::vector<NodeId>> clusters_among(const Programs& programs, NodeId nodes);
+
+/// Returns "node 3" or "nodes 1, 2". A container has its service beside its number: "node 3 (web)".
+std::string nodes_in_words(const Programs& programs, const std::set<NodeId>& nodes);
 
 /// Whether no node can get a new address: they share one, or one of them has a fixed one.
 bool has_fixed_addresses(const Programs& programs);

@@ -221,4 +221,12 @@ ValueType<Selector> selector(Selects what, const Members& members) {
   return {reader.allowed(), [reader](const Node& node) { return reader.read(node); }};
 }
 
+ValueType<Selector> fixed_nodes() {
+  static const Members kAny;
+  return {R"("*", a node such as 3, a range such as "0..2", or a list of those)", [](const Node& node) {
+            const Reading<Selector> nodes = selector(Selects::nodes, kAny).read(node);
+            return nodes.value && node.as<Table>() == nullptr ? nodes : Reading<Selector>();
+          }};
+}
+
 }  // namespace hearsay::scenario

@@ -14,6 +14,7 @@
 #include "base/errors.hpp"
 #include "base/time.hpp"
 #include "scenario/container.hpp"
+#include "scenario/selector.hpp"
 
 namespace hearsay::scenario {
 
@@ -69,6 +70,11 @@ struct Ask {
   std::optional<Duration> calm = {};  ///< It takes the place of kCalmBeforeAction.
   std::vector<std::string> except =
       {};  ///< These kinds of fault, and these actions, may break the invariant.
+
+  // An invariant must hold only while these nodes allow that: see programs/history/premises.hpp.
+  std::optional<Selector> needs_all = {};
+  std::optional<Selector> needs_any = {};
+  std::optional<Selector> needs_quorum = {};
 };
 
 using Asks = std::map<std::string, Ask, std::less<>>;  ///< by name
@@ -156,9 +162,15 @@ inline bool is_recognized(const Server& server) {
   return server.container && !server.container->recognized.empty();
 }
 
+/// Returns the name of its cluster, if that is another one than the members form.
+inline std::string cluster_of(const Server& server) {
+  return server.container && !server.is_member ? server.container->cluster : "";
+}
+
 /// Whether it belongs to the cluster under test, and is no side service such as Grafana.
 inline bool takes_part(const Server& server) {
-  return server.is_member || server.read || server.write || server.agree || is_recognized(server);
+  return server.is_member || server.read || server.write || server.agree || is_recognized(server) ||
+         !cluster_of(server).empty();
 }
 
 /// Whether there is something to judge without versions. A container is judged even without any request.

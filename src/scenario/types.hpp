@@ -106,6 +106,9 @@ ValueType<std::int64_t> count_of_nodes(std::int64_t least, const Members& member
 /// Checks ids and counts against `members`, and knows its groups. `members` must outlive the type.
 ValueType<Selector> selector(Selects what, const Members& members);
 
+/// A selector without groups, roles or a random choice.
+ValueType<Selector> fixed_nodes();
+
 /// [A, B], or pairs [[A, B], [C, D]]: an array that has only arrays is a list of pairs. `what` is `latencies`
 /// or `side`. With `side`, no node is on both sides, and only the second side may be "*", all others.
 ValueType<std::vector<Sides>> sides(Selects what, const Members& members);

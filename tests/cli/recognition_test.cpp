@@ -9,6 +9,7 @@
 
 #include "describing/completion.hpp"
 #include "describing/drafted_requests.hpp"
+#include "questions/try/suite.hpp"
 #include "results/verdict/caveats.hpp"
 #include "runner/load.hpp"
 #include "scenario/compose/compose.hpp"
@@ -39,8 +40,10 @@ class Recognition : public ::testing::Test {
     questions::ScriptedRunner runner([&](const Scenario& run) {
       measure::Outcome outcome = questions::outcome_with(run);
       for (NodeId node = 0; node < run.cluster.nodes; ++node) {
-        auto& service = outcome.programs->traffic.services.emplace_back(measure::Programs::Service{
-            .is_addressed = true, .program = node < 3 ? program : "web", .tcp = ports_.at(node)});
+        auto& service = outcome.programs->traffic.services.emplace_back(
+            measure::Programs::Service{.senders = senders_.at(node),
+                                       .program = node < servers_ ? program : "web",
+                                       .tcp = ports_.at(node)});
         for (const auto& [name, ask] : scenario::server_of(run.programs, node).invariants)
           if (answers_(run, node, ask)) service.answers[name] = "master0:name=shop,status=ok";
       }
@@ -59,6 +62,8 @@ class Recognition : public ::testing::Test {
 
   std::string keys_ = "command: serve";
   std::string networks_;
+  NodeId servers_ = 3;
+  std::vector<std::set<NodeId>> senders_ = {{1}, {0}, {0}, {0}};
   std::vector<std::set<std::uint16_t>> ports_ = {{6379}, {6379}, {6379}, {80}};
   std::function<bool(const Scenario&, NodeId, const Ask&)> answers_ = [](const Scenario&, NodeId,
                                                                          const Ask&) { return true; };
@@ -153,6 +158,39 @@ TEST_F(Recognition, AServerThatAnswersNothingIsNoPass_AndAnUnknownOneGetsACaveat
   const Scenario unknown = completed("mine");
   EXPECT_TRUE(verdict::judge(unknown, questions::outcome_with(unknown)).reasons.empty());
   EXPECT_EQ(verdict::caveats_of(unknown).size(), 1U);
+}
+
+TEST_F(Recognition, OwnServicesThatGossipGetFaultsBesideAKnownServer) {
+  servers_ = 2;
+  senders_ = {{1}, {0}, {3}, {2}};
+  const Scenario it = completed("redis-server");
+  EXPECT_THAT(done_.caveats, ::testing::Contains(HasSubstr("of c, web")));
+  const auto step_of = [&](const char* test, std::uint64_t seed) {
+    return questions::row_named(test, questions::subject_of(it), seed).test.toml();
+  };
+  EXPECT_THAT(step_of("dead machine", 1), HasSubstr("nodes = [1, 3]"));
+  for (std::uint64_t seed = 1; seed < 9; ++seed)
+    EXPECT_THAT(step_of("partition", seed), ::testing::ContainsRegex(R"(between = ..?"?[01][,. ]+[23])"));
+}
+
+TEST_F(Recognition, TwoCachesThatNeverTalkAreNoCluster) {
+  servers_ = 2;
+  senders_ = {{2}, {3}, {3}, {2}};
+  answers_ = [](const Scenario&, NodeId, const Ask&) { return false; };
+  const Scenario it = completed("redis-server");
+  EXPECT_EQ(verdict::why_nothing_is_checked(it), "");
+  EXPECT_THAT(scenario::targets_among(it.programs, 4), ElementsAre(2, 3));
+}
+
+TEST_F(Recognition, ConsulKeepsAWriteThatFails_AndNeedsAQuorumOfItsServers) {
+  answers_ = [](const Scenario&, NodeId node, const Ask& ask) { return node < 2 || ask.jq.empty(); };
+  judge_ = [](const Server& asked, measure::Outcome&) {
+    if (asked.write) throw WritesFail("no leader");
+  };
+  const Scenario it = completed("consul");
+  EXPECT_TRUE(on(it, 0).write);
+  const scenario::Selector voters = on(it, 2).invariants.at("leader").needs_quorum.value();
+  EXPECT_TRUE(scenario::selects(voters, 1) && !scenario::selects(voters, 2));
 }
 
 TEST_F(Recognition, TellsSentinelsFromTheirRedis) {

@@ -59,10 +59,10 @@ TEST_F(TrueConclusions, AKnownLossIsNotOneThatTheProgramAllows) {
   plan_.subject.file.search.known[signature] = "reported";
   const Searched known = tried(loses_under_faults);
   EXPECT_EQ(known.summary.verdict, verdict::Verdict::pass);
-  EXPECT_FALSE(known.loss);
+  EXPECT_EQ(known.failures.at(0).bug.of, record::Item::Of::known_failure);
 
   plan_.subject = subject_of(server_and("[[expect]]\nthat = 'missing == 0'\nseverity = 'warn'"));
-  EXPECT_TRUE(tried(loses_under_faults).loss);
+  EXPECT_TRUE(tried(loses_under_faults).failures.empty());
 }
 
 TEST_F(TrueConclusions, TheTestsBehindAFailureAreListedAsNotRun) {

@@ -69,7 +69,7 @@ void Excuses::observe(const Record& record) {
   if (const auto* change = std::get_if<NodeChange>(&record)) return take(*change);
   if (const auto* cue = std::get_if<Cue>(&record)) return take(*cue);
   if (const auto* hint = std::get_if<Hint>(&record); hint != nullptr && !hint->seeds.empty())
-    return add_dead_seeds(hint->node, hint->seeds);
+    return add_dead_seeds(*hint);
   if (const auto* right = std::get_if<FoundRight>(&record)) return take(*right);
   if (const auto* write = std::get_if<Operation>(&record);
       write != nullptr && write->writes() && write->result == Operation::Result::ok)
@@ -154,19 +154,18 @@ void Excuses::add_deaths() {
           {Excuse::Cause::death, {end.by}, {}, fmt::format("while node {} stays down, ", node), end.at});
 }
 
-void Excuses::add_dead_seeds(NodeId node, const std::vector<NodeId>& seeds) {
-  Excuse excuse = {Excuse::Cause::dead_seed, {}, node, "", 0, kNever, "its seed is dead"};
-  for (const NodeId seed : seeds) {
-    const NodeChange& end = lives_.last_end(seed);
-    if (lives_.runs(seed) || !end.is_killed() || end.is_restarted || end.at > lives_.of(node).started) return;
-    excuse.faults.push_back(end.by);
-    excuse.from = std::max(excuse.from, end.at);
+void Excuses::add_dead_seeds(const Hint& hint) {
+  Excuse excuse = {Excuse::Cause::dead_seed,
+                   {},
+                   hint.node,
+                   fmt::format("node {} cannot join, since {}: ", hint.node, hint.text),
+                   0,
+                   kNever,
+                   "its seed is dead"};
+  for (const NodeId seed : hint.seeds) {
+    excuse.faults.push_back(lives_.last_end(seed).by);
+    excuse.from = std::max(excuse.from, lives_.last_end(seed).at);
   }
-  excuse.text =
-      seeds.size() == 1
-          ? fmt::format("node {} cannot join, since its only seed, node {}, is dead: ", node, seeds.front())
-          : fmt::format("node {} cannot join, since its seeds, nodes {}, are dead: ", node,
-                        fmt::join(seeds, ", "));
   all_.push_back(std::move(excuse));
 }
 

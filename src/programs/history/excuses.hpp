@@ -65,7 +65,7 @@ class Excuses {
   void add_start(NodeId node, Tick now);
   void add_outsider(NodeId node, Fate by, Tick now, const char* mark);
   void add_deaths();
-  void add_dead_seeds(NodeId node, const std::vector<NodeId>& seeds);
+  void add_dead_seeds(const Hint& hint);
   void add_lost_quorum();
 
   const Lives& lives_;

@@ -52,6 +52,10 @@ void Lives::take(const NodeChange& change) {
     runs_[change.node] = false;
     return;
   }
+  life.has_gone_down |= change.goes_down() && !life.has_finished;
+  life.has_lost_its_place |=
+      change.moves || change.what == NodeChange::What::wiped || change.what == NodeChange::What::leaves;
+  if (change.removes) lives_[*change.removes].has_lost_its_place = true;
   if (change.what == NodeChange::What::leaves) life.is_leaving = true;
   if (change.what == NodeChange::What::joins || change.what == NodeChange::What::joined)
     life.is_joining = change.what == NodeChange::What::joins;

@@ -24,6 +24,8 @@ class Lives {
     bool is_given_up = false;     ///< a stop or a loss of power keeps it down
     bool has_been_ready = false;  ///< in this life, or in an earlier one
     bool has_finished = false;    ///< it has done its job: it exited with 0, and no policy starts it again
+    bool has_gone_down = false;   ///< That has happened since the cluster formed.
+    bool has_lost_its_place = false;  ///< It has been emptied, moved, removed or asked to leave.
     Tick started = 0;
     Tick emptied = -1;  ///< when it last lost its folder, by other means than a plain kill
 

@@ -138,10 +138,11 @@ struct Inquiry {
   std::string_view answer = {};
   std::string_view failure = {};  ///< of the request
   Tick asked = at;
-  bool is_excepted = false;         ///< The cluster is not yet right after a step that "except" names.
-  bool follows_other_step = false;  ///< Since that step, there was one that it does not name: an action, or
-                                    ///< any fault beside a dead node.
-  bool has_filter_error = false;    ///< The node has answered, but the jq filter has failed.
+  bool is_excepted = false;          ///< The cluster is not yet right after a step that "except" names.
+  bool follows_other_step = false;   ///< Since that step, there was one that it does not name: an action, or
+                                     ///< any fault beside a dead node.
+  bool has_filter_error = false;     ///< The node has answered, but the jq filter has failed.
+  std::string_view why_waived = {};  ///< It counts as holding only for this reason.
 };
 
 /// A fault that waited for a line of a log, or for roles, opens at this time.
@@ -321,7 +322,7 @@ struct Hint {
   About about;
   std::string text;
   measure::Flaw flaw = {};
-  std::vector<NodeId> seeds = {};  ///< The node knows no peer in the end, and its command names these.
+  std::vector<NodeId> seeds = {};  ///< The node could join only through these dead nodes.
 };
 
 enum class Phase : std::uint8_t {

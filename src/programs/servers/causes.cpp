@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <cmath>
 #include <cstdint>
 #include <filesystem>
@@ -124,7 +125,7 @@ std::string Causes::busy_mount(const std::string& error) const {
 /// A port of the nodes, or one next to it, is probably that of a peer.
 std::string Causes::other_localhost() const {
   constexpr int kNear = 20;
-  if (server_.one_host || server_.one_process) return "";
+  if (server_.one_host || server_.one_process || server_.container) return "";
   for (const host::net::Stack* stack : cluster_.stacks())
     for (const std::uint16_t port : stack->remarks.unheard)
       if (std::abs(port - server_.port) <= kNear)
@@ -132,6 +133,29 @@ std::string Causes::other_localhost() const {
             "node {} looks for a peer at port {} of localhost, but each node is a machine of its own. With "
             "one_host = true in [nodes], they share one",
             stack->machine(), port);
+  return "";
+}
+
+/// Under Docker, containers can reach each other through the ports that the host publishes.
+std::string Causes::address_of_host() const {
+  static const scenario::Pattern of_host(
+      R"(^(?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\.[\d.]+:|\.(?:docker|containers)\.internal\b)");
+  for (NodeId node = 0; server_.container && node < cluster_.nodes(); ++node) {
+    std::string place;
+    for (const std::uint16_t port : cluster_.stack(node).remarks.unheard)
+      if (!cluster_.stack(node).listener_at(port) &&
+          std::ranges::any_of(cluster_.stacks(), [port](const host::net::Stack* other) {
+            return other->listener_at(port).has_value();
+          }))
+        place = fmt::format("localhost:{}", port);
+    for (const std::string& each : cluster_.stack(node).outside())
+      if (of_host.is_in(each)) place = each;
+    if (!place.empty())
+      return fmt::format(
+          "{} tries to reach {}, which looks like an address of the host. Hearsay publishes no ports there. "
+          "Let the nodes announce the names of their services, and join by those",
+          cluster_.in_words({node}), printable(place));
+  }
   return "";
 }
 
@@ -146,8 +170,9 @@ std::string Causes::wrong_date(const std::string& error) const {
 std::string Causes::explained(const std::string& error, bool have_talked) const {
   std::string text;
   for (const std::string& cause :
-       {have_talked ? "" : lacking(), wrong_date(error), collision(), other_localhost(), missing_name(),
-        no_private_address(error), busy_mount(error)})
+       {have_talked ? "" : lacking(), wrong_date(error), collision(), other_localhost(),
+        address_of_host().empty() ? missing_name() : address_of_host(), no_private_address(error),
+        busy_mount(error)})
     if (!cause.empty()) text += cause + ".\n";
   text = text.empty() ? error : text + "That may be why " + error;
   return have_talked && !lacking().empty() ? fmt::format("{}\nThis may be unrelated: {}.", text, lacking())

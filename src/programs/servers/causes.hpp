@@ -45,6 +45,7 @@ class Causes {
   std::string no_private_address(const std::string& error) const;
   std::string busy_mount(const std::string& error) const;
   std::string other_localhost() const;
+  std::string address_of_host() const;
   std::string wrong_date(const std::string& error) const;
 
   const scenario::Server& server_;

@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/history/dead_seeds.hpp"
 #include "programs/host/errors.hpp"
 #include "programs/servers/names.hpp"
 
@@ -149,6 +150,18 @@ void ServerClient::refuse_start(const history::NodeChange& crash) const {
                               cluster_.log(crash.node).tail()));
 }
 
+namespace {
+
+/// Nothing shows when a replica or a voter can take over, or when a recognised server without "members" has
+/// met its peers.
+Duration time_to_settle(const scenario::Server& server) {
+  for (const auto& [name, invariant] : server.invariants)
+    if (invariant.needs_any || invariant.needs_quorum) return 30 * kSecond;
+  return scenario::is_recognized(server) && server.read && !server.members ? 15 * kSecond : 0;
+}
+
+}  // namespace
+
 Tick ServerClient::forms() const {
   for (const Watcher* watcher : watchers_)
     if (watcher->saw_an_end())
@@ -159,13 +172,11 @@ Tick ServerClient::forms() const {
   if (!startup_.is_set_up() || (members_ && !members_->has_formed())) return kNever;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (startup_.is_awaited(node)) return kNever;  // its policy starts it again
-  // Nothing shows when a recognised server without "members" has met its peers.
-  constexpr Duration kToMeet = 15 * kSecond;
-  const bool is_unseen =
-      std::ranges::any_of(scenario::servers_in(programs_), [](const scenario::Server* each) {
-        return scenario::is_recognized(*each) && each->read && !each->members;
-      });
-  return std::max(versions_ ? versions_->may_begin() : 0, is_unseen ? startup_.all_ready_at() + kToMeet : 0);
+  Tick forms = versions_ ? versions_->may_begin() : 0;
+  for (const scenario::Server* each : scenario::servers_in(programs_))
+    if (const Duration time = time_to_settle(*each); time > 0)
+      forms = std::max(forms, startup_.all_ready_at() + time);
+  return forms;
 }
 
 std::string ServerClient::why_not_formed() const {
@@ -198,14 +209,12 @@ std::string ServerClient::why_not_back(NodeId node) const {
 // ---- The end.
 
 void ServerClient::add_hints() {
-  for (NodeId node = 0; history_.is_any_down() && node < cluster_.directory().size(); ++node) {
-    bool knows_any = false;
-    for (NodeId other = 0; other < cluster_.nodes(); ++other)
-      knows_any |= other != node && history_.is_up(other) && history_.believes_alive(node, other);
-    if (history_.lives().of(node).started > 0 && cluster_.has_joined(node) &&
-        !(history_.is_up(node) && knows_any))
-      history_.add(history::Hint{node, history::Hint::About::seeds, "", {}, seeds_of(cluster_, node)});
-  }
+  std::vector<std::vector<NodeId>> seeds;
+  for (NodeId node = 0; history_.is_any_down() && node < cluster_.directory().size(); ++node)
+    seeds.push_back(history_.lives().of(node).started > 0 && cluster_.has_joined(node)
+                        ? seeds_of(cluster_, node)
+                        : std::vector<NodeId>());
+  for (const history::Hint& hint : history::hints_on_dead_seeds(seeds, history_)) history_.add(hint);
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (const auto& cut = cluster_.stack(node).truncation())
       history_.add(history::Hint{
@@ -281,6 +290,12 @@ void ServerClient::end_last_read() {
 std::string ServerClient::why_blind() const {
   const std::string why = versions_ ? versions_->why_nothing() : "";
   return why.empty() && statements_ ? statements_->why_nothing() : why;
+}
+
+bool ServerClient::do_writes_fail() const {
+  const std::optional<scenario::Ask>& write = programs_.server.value().write;
+  return write && write->form == scenario::Ask::Form::http && history_.holdings().acknowledged() == 0 &&
+         !requests_.was_denied("write");
 }
 
 /// While a node starts, its answers may still lack what a filter needs. That gives no warning.

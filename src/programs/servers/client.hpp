@@ -64,6 +64,7 @@ class ServerClient final : public workload::Client {
   void end_last_read() override;
   bool is_blind() const override { return has_load() && !versions_.value().has_read(); }
   std::string why_blind() const override;
+  bool do_writes_fail() const override;
 
  private:
   bool has_load() const { return versions_ && versions_->has_load(); }

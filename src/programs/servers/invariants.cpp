@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "base/text.hpp"
+#include "programs/history/premises.hpp"
 
 namespace hearsay::programs {
 
@@ -122,8 +123,11 @@ bool Invariant::wants(NodeId node) const {
 void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
   using Is = Requests::Answer::Is;
   if (!can_answer(node) || paused_[node] > asked) return;
+  const std::string why_waived =
+      answer.is == Is::yes ? "" : history::why_waived(watcher_.ask(node), node, history_);
+  const Is is = why_waived.empty() ? answer.is : Is::yes;
   may_relapse_ |=
-      history_.phase().phase == history::Phase::wait && answer.is == Is::no && !watcher_.ask(node).only_warns;
+      history_.phase().phase == history::Phase::wait && is == Is::no && !watcher_.ask(node).only_warns;
   const std::string_view text = trimmed(answer.text);
   const Tick other_step =
       !history_.is_any_down()
@@ -133,14 +137,15 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
       history::Inquiry{.at = cluster_.run_time(),
                        .node = node,
                        .invariant = name_,
-                       .holds = answer.is == Is::missing ? std::nullopt : std::optional(answer.is == Is::yes),
+                       .holds = is == Is::missing ? std::nullopt : std::optional(is == Is::yes),
                        .answer = text,
                        .failure = answer.failure,
                        .asked = asked - cluster_.began(),
                        .is_excepted = is_excepted(node),
                        .follows_other_step = is_excepted(node) && other_step > last_excepted_step(node),
-                       .has_filter_error = history_.filter_errors().has(key_, node)});
-  if (is_excepted(node)) follow_exception(node, answer.is == Is::yes);
+                       .has_filter_error = history_.filter_errors().has(key_, node),
+                       .why_waived = why_waived});
+  if (is_excepted(node)) follow_exception(node, is == Is::yes);
 }
 
 }  // namespace hearsay::programs

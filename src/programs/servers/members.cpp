@@ -161,7 +161,8 @@ std::vector<NodeId> Members::mute() const {
 }
 
 std::string Members::why_apart() const {
-  if (!has_found_)
+  // The pattern of a recognised server is right, and the user has not written it.
+  if (!has_found_ && !scenario::is_recognized(cluster_.server(cluster_.first())))
     return watcher_.why_nothing(
         has_identities_ ? "the identity, the name or the address of a node"
         : first_.names.empty()
@@ -181,8 +182,10 @@ std::string Members::why_apart() const {
         unseen.push_back(about);
     if (unseen.empty()) continue;
     const std::string& failure = watcher_.failure(node);
+    const std::string name = cluster_.in_words({node});
     return fmt::format(
-        "node {} does not see node{} {}{}{}{}", node, unseen.size() == 1 ? "" : "s", fmt::join(unseen, ", "),
+        "{} does not see {}{}{}{}", has_found_ || !failure.empty() ? name : name + " has no peers: it",
+        cluster_.in_words({unseen.begin(), unseen.end()}),
         failure.empty() ? "" : "; \"members\" failed there: ", failure, cluster_.log(node).tail());
   }
   return "";

@@ -248,6 +248,7 @@ void Requests::take_http(Request& request, std::string_view bytes) {
     return end(request, fmt::format("the answer has the encoding {}, though Hearsay asked for plain bytes",
                                     shown(http.encoding())));
   request.says_no = is_refused;
+  if (http.status() == 401 || http.status() == 403) denied_.emplace(request.key);
   if (is_refused) request.line = {};  // the text of an error is no state
   take(request, body);
   if (request.is_over) return;

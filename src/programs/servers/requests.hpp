@@ -83,6 +83,9 @@ class Requests {
   /// A line of a node's log. It may answer a request to standard input.
   void hear_log(NodeId node, std::string_view line);
 
+  /// Whether a request with this key has got the status 401 or 403.
+  bool was_denied(std::string_view key) const { return denied_.contains(key); }
+
   /// Ends the requests to a node. Do not call this from `Done` or `Line`.
   void cancel(NodeId node);
 
@@ -164,6 +167,7 @@ class Requests {
   std::list<Request> requests_;
   std::map<std::string, scenario::Pattern> patterns_;
   std::set<NodeId> timed_out_;
+  std::set<std::string, std::less<>> denied_;
   std::set<const scenario::Ask*> have_worked_;
   std::map<const scenario::Ask*, std::string> errors_of_lines_;
 

@@ -153,7 +153,7 @@ class Packets final : public Transport {
     for (NodeId node = 0; node < cluster_.nodes(); ++node) {
       const bool has_finished = lives_.of(node).has_finished;
       auto& service = services.emplace_back(measure::Programs::Service{
-          has_finished, !has_finished && !cluster_.runs(node), wires_.is_addressed(node)});
+          has_finished, !has_finished && !cluster_.runs(node), wires_.senders_to(node)});
       if (answers_.contains(node)) service.answers = answers_.at(node);
       if (!cluster_.runs(node)) continue;
       service.program =

@@ -54,7 +54,7 @@ Wires::Wires(const scenario::Scenario& scenario, std::vector<host::net::Stack*> 
       inbox_(slow_),
       sent_((std::size_t{scenario.cluster.nodes} + 1) * scenario.cluster.nodes * kSeriesOfLink),
       sent_by_(scenario.cluster.nodes),
-      is_addressed_(scenario.cluster.nodes) {}
+      senders_(scenario.cluster.nodes) {}
 
 /// Holds and the inbox count from time 0, like all that faults see.
 Tick Wires::next() const {
@@ -112,7 +112,7 @@ void Wires::send(Packet packet, Tick now) {
   const std::optional<Link> between = link_of(packet);
   const Link link = between.value_or(Link{kInitiator, 0});
   ++sent_by_[link.from == kInitiator ? link.to : link.from];
-  is_addressed_[link.to] = true;
+  senders_[link.to].insert(link.from);
   const bool is_judged = between && now >= began_;
   Traffic traffic = {Traffic::Unit::datagram, packet.from.port, packet.to.port};
   measure::Connection connection;

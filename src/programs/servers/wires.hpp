@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -83,7 +84,8 @@ class Wires {
 
   /// How many packets each node has sent, and whether any was ever sent to a node.
   const std::vector<std::uint64_t>& sent_by() const { return sent_by_; }
-  bool is_addressed(NodeId node) const { return is_addressed_[node]; }
+  bool is_addressed(NodeId node) const { return !senders_[node].empty(); }
+  const std::set<NodeId>& senders_to(NodeId node) const { return senders_[node]; }
 
   std::uint64_t packets_under_way() const {
     return std::max<std::uint64_t>(under_way_.size(), ledger_.messages().in_flight);
@@ -156,7 +158,7 @@ class Wires {
   engine::Inbox<Arrival> inbox_;
   std::vector<Round> sent_;  // how many, by link and series
   std::vector<std::uint64_t> sent_by_;
-  std::vector<bool> is_addressed_;
+  std::vector<std::set<NodeId>> senders_;
   std::uint64_t bytes_under_way_ = 0;
   std::uint64_t requests_ = 0;
   std::uint64_t http_packets_ = 0;

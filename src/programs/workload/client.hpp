@@ -67,6 +67,9 @@ class Client : public history::Observer {
   /// without faults ends like that, `why_blind` is its error. Empty: there is none.
   virtual bool is_blind() const { return false; }
   virtual std::string why_blind() const { return ""; }
+
+  /// See WritesFail.
+  virtual bool do_writes_fail() const { return false; }
 };
 
 }  // namespace hearsay::workload

@@ -23,6 +23,7 @@ enum class Who : std::uint8_t {
   last,
   last_two,
   seeds,
+  primary,
   any_mortal,
   last_mortal,
   mortal_before_last
@@ -52,6 +53,8 @@ constexpr auto kOutageTests = std::to_array<OutageTest>({
      "One node is asked to leave, and stays away."},
     {kDeadMachine, "dead machine", "power-off", Who::last_mortal, kEarly, 0, 30 * kSecond,
      "The last machine loses power permanently, and stops responding."},
+    {"dead primary", "dead primary", "power-off", Who::primary, kEarly, 0, 30 * kSecond,
+     "The primary loses power permanently. A node that an invariant names in \"needs_any\" must take over."},
     {"quick restart", "restart", "kill", Who::last, kEarly, 1, 15 * kSecond,
      "The last node is killed, and is back after a second."},
     {"double restart", "restart", "kill", Who::last_two, kEarly, 1, 15 * kSecond,
@@ -94,6 +97,17 @@ struct OutageRows {
                    .number("victim", spares_first ? 1 : 0, all.size() - 1)];
   }
 
+  /// Returns the first node without which an invariant with "needs_any" must still hold, if there is one.
+  std::vector<NodeId> primary() const {
+    for (const auto& [name, invariant] : subject.server().value().invariants)
+      for (const NodeId node : scenario::targets_among(subject.file.programs, blank.nodes))
+        if (invariant.needs_any && !scenario::selects(*invariant.needs_any, node) &&
+            !(invariant.needs_all && scenario::selects(*invariant.needs_all, node)) &&
+            cluster_of(scenario::server_of(subject.file.programs, node)).empty())
+          return {node};
+    return {};
+  }
+
   /// Returns no node if the cluster is too small. A majority must outlast a death and its second step.
   std::vector<NodeId> nodes_of(Who who) const {
     using Nodes = std::vector<NodeId>;
@@ -109,6 +123,8 @@ struct OutageRows {
         return members.size() > 2 ? Nodes(members.end() - 2, members.end()) : Nodes();
       case Who::seeds:
         return std::ranges::includes(subject.seeds, members) ? Nodes() : subject.seeds;
+      case Who::primary:
+        return primary();
       case Who::any_mortal:
         return {any_mortal()};
       case Who::last_mortal:
@@ -151,7 +167,7 @@ struct OutageRows {
     row.may_not_apply = true;
     row.is_extra = test.back != Back::as_before;
     row.races_detection = test.then != Then::nothing;
-    if (test.name == kDeadMachine) row.suite = Row::Suite::both;
+    if (test.name == kDeadMachine || test.who == Who::primary) row.suite = Row::Suite::both;
     return row;
   }
 };

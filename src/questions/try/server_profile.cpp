@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
@@ -27,13 +28,13 @@ constexpr Duration kHalfMinute = 30 * kSecond;
 /// docs/contributing/benchmarks.md has the figures. A variant follows the test that it varies. The expensive
 /// tests come last.
 constexpr auto kOrderOfTests = std::to_array<std::string_view>(
-    {"calm",           "partition",     "dead machine",  "rolling restart", "loss",           "leave",
-     kDeadNode,        "restart",       "crash",         "old values",      "frozen node",    "wrong clock",
-     "seed restart",   "slow links",    "quick restart", "late restart",    "late stop",      kMixed,
-     "double restart", "seeds down",    "seeds stopped", "lost name",       "timed actions",  "action series",
-     "role swaps",     "late news",     "late join",     "death and join",  "death and kill", "slow threads",
-     "resets",         "copies",        "clock jump",    "backlog",         kHalfAttached,    "new address",
-     "empty folder",   "empty founder", "slow actions",  "action overlap"});
+    {"calm",          "partition",      "dead machine",  "dead primary",  "rolling restart", "loss",
+     "leave",         kDeadNode,        "restart",       "crash",         "old values",      "frozen node",
+     "wrong clock",   "seed restart",   "slow links",    "quick restart", "late restart",    "late stop",
+     kMixed,          "double restart", "seeds down",    "seeds stopped", "lost name",       "timed actions",
+     "action series", "role swaps",     "late news",     "late join",     "death and join",  "death and kill",
+     "slow threads",  "resets",         "copies",        "clock jump",    "backlog",         kHalfAttached,
+     "new address",   "empty folder",   "empty founder", "slow actions",  "action overlap"});
 
 class ServerRows {
  public:
@@ -98,6 +99,8 @@ class ServerRows {
           .is_extra = true;
     if (blank_.nodes > 1) add_repeats();
     std::ranges::move(mechanism_tests(subject_, blank_, members_), std::back_inserter(rows_));
+    for (Row& row : rows_)
+      for (Step& step : row.test.steps) hit_further_clusters(step);
     std::ranges::stable_sort(rows_, {},
                              [](const Row& row) { return std::ranges::find(kOrderOfTests, row.name); });
     // All fixed rows share one calm run, so it costs little to hold each against it.
@@ -119,6 +122,25 @@ class ServerRows {
   std::vector<Step> cut(std::string_view way, Duration at, Duration length) const {
     if (blank_.nodes == 1) return {};
     return {drawn_step(subject_.has_one_process() ? "deaf" : way, blank_, subject_, at, length)};
+  }
+
+  /// A fault on the first or the last member also hits the first or the last node of each further cluster,
+  /// and so on.
+  void hit_further_clusters(Step& step) const {
+    if (!step.has("nodes") || step.effect == scenario::Effect::asks || step.effect == scenario::Effect::joins)
+      return;
+    const auto& chosen = step.get<scenario::Selector>("nodes");
+    std::set<NodeId> all;
+    for (const auto& [name, cluster] : scenario::clusters_among(subject_.file.programs, blank_.nodes))
+      for (std::size_t i = 0; !name.empty() && !chosen.ranges.empty() && i < members_.size(); ++i)
+        if (scenario::selects(chosen, members_[i]))
+          all.insert(cluster[cluster.size() - 1 -
+                             (members_.size() - 1 - i) * (cluster.size() - 1) /
+                                 std::max<std::size_t>(members_.size() - 1, 1)]);
+    if (all.empty()) return;
+    for (NodeId node = 0; node < blank_.nodes; ++node)
+      if (scenario::selects(chosen, node)) all.insert(node);
+    step.set("nodes", scenario::Selector::of_nodes({all.begin(), all.end()}));
   }
 
   void add_faults_on_nodes() {

@@ -109,6 +109,7 @@ std::vector<ListedTest> listed_tests() {
        {.role = "any", .within = kSecond, .effect = std::make_shared<scenario::Ask>(), .calm = kSecond}},
       {"other", {.within = kSecond, .only_warns = true}}};
   server.file.programs.server->roles = {{"any", {.match = "(.+)"}}};
+  server.file.programs.server->invariants = {{"any", {.needs_any = scenario::Selector::of_nodes({1})}}};
   std::vector<ListedTest> all;
   for (const Subject& both : {server, maelstrom}) {
     Subject one_release = both;

@@ -133,6 +133,22 @@ struct RequestKeys : KeysOfTable {
                       "checked until the cluster has converged again",
            .fallback = "none",
            .only_in = {"invariants"}});
+  TypedKey<Selector> needs_all =
+      add("needs_all", fixed_nodes(),
+          {.meaning = "the invariant must hold only if all these nodes have stayed up",
+           .fallback = "none",
+           .only_in = {"invariants"}});
+  TypedKey<Selector> needs_any =
+      add("needs_any", fixed_nodes(),
+          {.meaning = "the invariant must hold only if one of these nodes has stayed up",
+           .fallback = "none",
+           .only_in = {"invariants"}});
+  TypedKey<Selector> needs_quorum = add(
+      "needs_quorum", fixed_nodes(),
+      {.meaning =
+           "the invariant must hold only if most of these nodes are up, with their data and their addresses",
+       .fallback = "none",
+       .only_in = {"invariants"}});
   TypedKey<Bound> within = add("within", bound_with({}, nullptr),
                                {.meaning = "an action must succeed in this time, and so must its effect; an "
                                            "invariant must hold again within this time after the faults",
