@@ -11,6 +11,7 @@
 
 #include "base/errors.hpp"
 #include "questions/check_sides.hpp"
+#include "results/verdict/amounts.hpp"
 #include "results/verdict/change.hpp"
 #include "results/verdict/doubt.hpp"
 #include "results/verdict/sequential.hpp"
@@ -150,6 +151,25 @@ bool try_running(Checked& checked, const std::function<bool()>& run) try {
   return false;
 }
 
+/// A traffic storm makes each run many times as slow. So a scenario that shows one gets its further runs at
+/// once. If it then fails, `failed` gets its check. Returns false if it is interrupted.
+bool decide_storm(CheckedRuns& runs, std::size_t scenarios, std::optional<report::Check>& failed) {
+  const auto is_storm = [](const verdict::Change& each) {
+    return each.is_traffic && (each.worse || each.unsure) && each.now > verdict::kSeveralTimes * each.before;
+  };
+  for (;;) {
+    report::Check check =
+        runs.judge(verdict::kFalseAlarm / static_cast<double>(runs.count_changes() * scenarios), scenarios);
+    if (std::ranges::none_of(check.changes, is_storm)) return true;
+    const std::uint32_t next = runs.next_look(check, scenarios);
+    if (next == 0 && check.verdict == Verdict::fail) {
+      check.gaps.emplace_back("later scenarios did not run, since so much traffic makes each run slow");
+      failed = std::move(check);
+    }
+    if (next == 0 || !runs.extend_to(next)) return next == 0;
+  }
+}
+
 /// The command fails anyway, so the scenario gets no more runs.
 void leave_undecided(report::Check& check) {
   if (check.verdict == Verdict::fail) return;
@@ -168,13 +188,23 @@ std::vector<Checked> check(runner::Runner& runner, const std::vector<Comparison>
   std::vector<Checked> checked(all.size());
   std::map<std::size_t, CheckedRuns> open;
   std::size_t changes = 0;
-  for (std::size_t i = 0; i < all.size() && !runner.interrupted(); ++i)
-    if (CheckedRuns runs(runner, all[i], terms, listener);
-        try_running(checked[i], [&] { return runs.begin(); })) {
-      changes += runs.count_changes();
-      open.emplace(i, std::move(runs));
-    }
   bool has_failed = false;
+  for (std::size_t i = 0; i < all.size() && !runner.interrupted(); ++i) {
+    if (has_failed && all[i].scenario.run.first_runs) continue;
+    CheckedRuns runs(runner, all[i], terms, listener);
+    std::optional<report::Check> storm;
+    if (!try_running(checked[i], [&] {
+          return runs.begin() && (!all[i].scenario.run.first_runs || i + 1 == all.size() ||
+                                  decide_storm(runs, all.size(), storm));
+        }))
+      continue;
+    changes += runs.count_changes();
+    has_failed |= storm.has_value();
+    if (storm)
+      checked[i].check = std::move(storm);
+    else
+      open.emplace(i, std::move(runs));
+  }
   while (!open.empty()) {
     std::map<std::size_t, std::uint32_t> looks;
     for (const auto& [i, runs] : open) {

@@ -96,6 +96,27 @@ TEST_F(SequentialCheck, ABaselineThatIsTooSmallIsToldToGrow) {
   EXPECT_THAT(check.reasons, ::testing::ElementsAre(::testing::EndsWith("--update --repeat 50")));
 }
 
+TEST_F(SequentialCheck, ATrafficStormSparesTheLaterScenariosOfASuite) {
+  std::int64_t packets = 100;
+  ScriptedRunner runner([&](const scenario::Scenario& each) {
+    measure::Outcome run = outcome_with(each);
+    run.programs.value().measure("traffic").add(packets);
+    return run;
+  });
+  Comparison work = {
+      .scenario = runner::load_text("run.first_runs = 6\n[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
+      .keys = {},
+      .runs = 6,
+      .adds_runs = true};
+  work.before = measure_baseline(runner, work, {}).value().block;
+  for (const bool is_storm : {false, true}) {
+    packets = is_storm ? 900 : 200;
+    const std::vector<Checked> both = check(runner, {work, work}, {});
+    EXPECT_EQ(both[0].check.value().verdict, Verdict::fail);
+    EXPECT_EQ(both[1].check.has_value(), !is_storm);
+  }
+}
+
 TEST(Score, IsTheExactProbabilityOfFisher) {
   EXPECT_NEAR(verdict::score_of({{1, 2, 3}, {4, 5, 6}}), 1.0 / 20, 1e-12);
   EXPECT_NEAR(verdict::score_of({{0, 0, 0, 1}, {0, 1, 1, 1}}), 17.0 / 70, 1e-12);
