@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include "base/text.hpp"
 #include "base/units.hpp"
@@ -62,25 +64,39 @@ struct MetricName {
   std::string_view name;
   Metric metric;
   std::string_view example = {};  // the name with a field; empty: the metric has no fields
+  std::string_view meaning = {};
   const Figure* figure = nullptr;
 };
 
-constexpr std::array<MetricName, 9> kMetrics = {
-    {{"commit_rate", Metric::commit_rate},
-     {"commit_latency", Metric::commit_latency, "commit_latency.p99"},
-     {"lost", Metric::lost},
-     {"coverage", Metric::coverage},
-     {"messages", Metric::messages, "messages.per_version"},
-     {"fault", Metric::fault, "fault.NAME.hit"},
-     {"recovery", Metric::recovery},
-     {"converged", Metric::converged},
-     {"staleness", Metric::staleness, "staleness.p99"}}};
+constexpr auto kMetrics = std::to_array<MetricName>({
+    {"commit_rate", Metric::commit_rate, "",
+     "the fraction of versions that reach all nodes before their deadline; commit_rate(within = \"5s\") sets "
+     "a shorter time"},
+    {"commit_latency", Metric::commit_latency, "commit_latency.p99",
+     "the time from publishing a version until all nodes have it; that of a lost version is infinite"},
+    {"lost", Metric::lost, "", "the number of versions that were not committed before their deadline"},
+    {"coverage", Metric::coverage, "",
+     "nodes reached: the fraction of nodes that hold a version when the run ends, averaged over all "
+     "versions"},
+    {"messages", Metric::messages, "messages.per_version",
+     "the messages of the whole run; redundancy counts the useless ones for each that brought a node a new "
+     "version"},
+    {"fault", Metric::fault, "fault.NAME.hit",
+     "how many messages or nodes the fault with this name has hit, or could have hit"},
+    {"recovery", Metric::recovery, "",
+     "the time from the end of the last fault until every node that is up has the versions that the faults "
+     "kept from it"},
+    {"converged", Metric::converged, "",
+     "for a map, all nodes that are up eventually serve the same values; it takes no bound"},
+    {"staleness", Metric::staleness, "staleness.p99",
+     "for a map of built-in nodes, how long a node served an old value after a newer one was written"},
+});
 
 /// Those, and the figures of checks.
 std::vector<MetricName> metrics_with(std::span<const Figure* const> figures) {
   std::vector<MetricName> all(kMetrics.begin(), kMetrics.end());
   for (const Figure* figure : figures) {
-    all.push_back({figure->name, Metric::figure, {}, figure});
+    all.push_back({figure->name, Metric::figure, {}, {}, figure});
     if (const auto word = std::ranges::find(all, figure->word, &MetricName::name); word != all.end())
       word->figure = figure;
   }
@@ -278,6 +294,22 @@ Condition parse_condition(std::string_view text, const Location& where,
   condition.comparison = read_comparison(cursor, condition.is_rate());
   condition.bound = read_bound(cursor, condition);
   return condition;
+}
+
+std::vector<ListedMetric> listed_metrics() {
+  const std::map<Metric, Names> fields = {
+      {Metric::commit_latency, {"min", "max", "any quantile"}},
+      {Metric::messages, {kFieldsOfMessages.begin(), kFieldsOfMessages.end()}},
+      {Metric::fault, {kFieldsOfFaults.begin(), kFieldsOfFaults.end()}},
+      {Metric::staleness, {kFieldsOfStaleness.begin(), kFieldsOfStaleness.end()}}};
+  std::vector<ListedMetric> all;
+  for (const MetricName& each : kMetrics) {
+    all.push_back({std::string(each.name), std::string(each.meaning)});
+    if (fields.contains(each.metric))
+      all.back().meaning +=
+          fmt::format(". Name a field, as in {}: {}", each.example, fmt::join(fields.at(each.metric), ", "));
+  }
+  return all;
 }
 
 }  // namespace hearsay::scenario

@@ -76,4 +76,12 @@ Condition parse_condition(std::string_view text, const Location& where,
                           const std::vector<std::string>& faults,
                           std::span<const Figure* const> figures = {});
 
+struct ListedMetric {
+  std::string name;
+  std::string meaning;
+};
+
+/// Returns the metrics that belong to no check. The meaning of each names its fields.
+std::vector<ListedMetric> listed_metrics();
+
 }  // namespace hearsay::scenario

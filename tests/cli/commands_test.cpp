@@ -253,13 +253,20 @@ TEST(Help, IsThereForEveryCommand) {
 TEST(Help, LeadsWithTheCommandsOfANewcomer) {
   EXPECT_THAT(
       in_one_line(hearsay({"--help"}).out),
-      MatchesRegex(".* Start here: try .* init .* run .* check .* Find the cause of a failure: explain .*"));
+      MatchesRegex(
+          ".* rates: run .* check .* compare .* started: try .* init .* up .* Other commands: explain .*"));
   EXPECT_THAT(in_one_line(hearsay({"try", "--help"}).out),
               MatchesRegex(".*describes your server.* Options: .*"));
 }
 
 TEST(Version, NamesCommitAndCompiler) {
   EXPECT_THAT(hearsay({"--version"}).out, MatchesRegex("hearsay [0-9.]+ \\(.+, (g\\+\\+|clang) .+\\)\n"));
+}
+
+TEST(ListedMetrics, AreThoseOfAllNodesAndThoseOfChecks) {
+  const std::string listed = hearsay({"list", "metrics"}).out;
+  for (const char* name : {"commit_rate", "commit_latency.p99", "in_flight", "eligible", "false_deaths"})
+    EXPECT_THAT(listed, HasSubstr(name));
 }
 
 }  // namespace

@@ -26,6 +26,7 @@
 #include "results/report/table.hpp"
 #include "results/report/tried.hpp"
 #include "runner/load.hpp"
+#include "scenario/condition.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -173,6 +174,15 @@ void list_checks() {
   out.say(table.text("", out.style().width));
 }
 
+void list_metrics() {
+  report::Table table({{"metric", Align::left}, {"nodes", Align::left}, {"meaning", Align::left}});
+  for (const auto& [name, meaning] : scenario::listed_metrics()) table.add({name, "all", meaning});
+  for (const checks::Figure* figure : checks::figures())
+    table.add({std::string(figure->name), "programs", std::string(figure->meaning)});
+  const Outputs out;
+  out.say(table.text("", out.style().width));
+}
+
 void list_tests() {
   report::Table table({{"test", Align::left}, {"programs", Align::left}, {"what happens", Align::left}});
   for (const questions::ListedTest& test : questions::listed_tests()) {
@@ -243,11 +253,13 @@ void list_keys() {
 }  // namespace
 
 void add_list(CLI::App& app, int&) {
-  CLI::App& command = *app.add_subcommand("list", "List faults, checks, tests, protocols, keys and formats");
+  CLI::App& command =
+      *app.add_subcommand("list", "List faults, metrics, checks, tests, protocols, keys and formats");
   command.require_subcommand(1);
   command.add_subcommand("faults", "Kinds of faults, with parameters, units, defaults, worlds")
       ->callback(list_faults);
-  command.add_subcommand("checks", "The metrics of programs that expectations may name")
+  command.add_subcommand("metrics", "All metrics that expectations may name")->callback(list_metrics);
+  command.add_subcommand("checks", "The checks of programs, and whether each fails or warns")
       ->callback(list_checks);
   command.add_subcommand("tests", "The tests that `try` runs, for --only")->callback(list_tests);
   command
