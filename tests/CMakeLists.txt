@@ -180,7 +180,7 @@ endif()
 # The program must print what the documents show.
 if(NOT HEARSAY_SANITIZE)
   file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/*.md ${PROJECT_SOURCE_DIR}/docs/*.md
-       ${PROJECT_SOURCE_DIR}/docs/contributing/*.md)
+       ${PROJECT_SOURCE_DIR}/docs/*/*.md)
   list(REMOVE_ITEM pages docs/reference.md)
   foreach(page ${pages})
     add_test(NAME ${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs/check.py $<TARGET_FILE:hearsay> ${PROJECT_SOURCE_DIR}/${page})

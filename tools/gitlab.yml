@@ -4,7 +4,7 @@ hearsay:
   timeout: 30 minutes
   variables:
     HEARSAY_SOURCE: $CI_SERVER_URL/OWNER/hearsay.git
-    HEARSAY_VERSION: v0.8.0
+    HEARSAY_VERSION: v0.9.0
     HEARSAY_RELEASE: $CI_SERVER_URL/OWNER/hearsay/-/releases/$HEARSAY_VERSION/downloads
     HEARSAY_ARGUMENTS: check gossip --baseline gossip/baseline.json
   cache:
