@@ -26,7 +26,9 @@ Table requests_for(Table asks, const Access& access) {
   };
   const bool needs_identity = asks.find("identity") != nullptr;
   for (const char* const key : {"invariants", "actions", "roles"})
-    std::erase_if(asks.table_at(key).members, is_out_of_reach);
+    std::erase_if(asks.table_at(key).members, [&](Member& each) {
+      return is_out_of_reach(each) || access.refused.contains(key + ('.' + each.key));
+    });
   std::erase_if(asks.members, is_out_of_reach);
   std::erase_if(asks.members, [&](const Member& each) {
     return access.refused.contains(each.key) ||
@@ -84,6 +86,7 @@ Candidate probed(runner::Runner& runner, const Table& tree, const scenario::Scen
     if (Table asks = requests_for(usual, access);
         asks.find("members") != nullptr || asks.find("write") != nullptr) {
       server.quiet = std::max(server.quiet, take_quiet(server.shipped, asks));
+      server.has_refused_checks |= !access.refused.empty();
       server.asks[node] = std::move(asks);
       server.is_as_shipped &= !access.needs_credentials && !scenario::server_of(read.programs, node).login &&
                               access.ports.contains(port) && access.ports.at(port) == port;

@@ -17,8 +17,9 @@ struct Candidate {
   std::string program;
   scenario::Table shipped;
   std::map<NodeId, scenario::Table> asks =
-      {};                              ///< It has the nodes that can show their members or their data.
-  bool is_as_shipped = true;           ///< All nodes answer on the usual port, and without credentials.
+      {};                     ///< It has the nodes that can show their members or their data.
+  bool is_as_shipped = true;  ///< All nodes answer on the usual port, and without credentials.
+  bool has_refused_checks = false;
   std::optional<Duration> quiet = {};  ///< Its timeouts need so long a recovery period.
 };
 

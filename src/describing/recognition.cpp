@@ -60,7 +60,9 @@ class Recognition {
     done_.notices.push_back(
         fmt::format("The containers run {}, so Hearsay uses the requests for that server: {}",
                     server_.program, fmt::join(taken_, ", ")));
-    if (is_everywhere("invariants") && is_everywhere("members") && has("members")) add_operations();
+    if (!server_.has_refused_checks && is_everywhere("invariants") && is_everywhere("members") &&
+        has("members"))
+      add_operations();
     scenario::conceal_secrets(tree_);
     for (const auto& [node, asks] : server_.asks)
       refer_to_mounted_passwords(tree_, read_, server_.shipped, node);

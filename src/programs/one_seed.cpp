@@ -82,10 +82,12 @@ class BufferedRun final : private engine::Observer, private measure::EventSink {
     second.scenario_.programs.stop.reset();
     second.start(true);
     found().effort += second.found().effort;
-    if (notes && !second.outcome_.interrupted)
-      found().repeats = second.outcome_.trace_digest == outcome_.trace_digest
-                            ? how_it_repeats(transcript_, second.transcript_)
-                            : "does not repeat exactly: a second run sent other packets, or at other times";
+    if (!notes || second.outcome_.interrupted) return;
+    found().repeats = second.outcome_.trace_digest != outcome_.trace_digest
+                          ? "does not repeat exactly: a second run sent other packets, or at other times"
+                      : second.transcript_ == transcript_ && standing() && !second.standing()
+                          ? "does not repeat exactly: a second run did not fail"
+                          : how_it_repeats(transcript_, second.transcript_);
   }
 
   /// Runs it again in virtual time, until the user lets it go on.

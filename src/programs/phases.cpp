@@ -122,11 +122,14 @@ class Phases : private AfterTheRead {
     const measure::Programs& found = world_.found();
     if (!world_.has_lost_a_node() && !found.busy && why_blind.empty())
       run_phases({&Phases::watch, &Phases::rest, &Phases::write_again});
-    const bool has_crashed = found.count_of(checks::kCrashes) > 0;
+    // The description is not to blame if nodes have crashed, or if containers do not serve.
+    const bool is_explained = found.count_of(checks::kCrashes) > 0 ||
+                              (scenario::has_containers(scenario_.programs) &&
+                               world_.client().do_writes_fail() && found.count_of(checks::kBroken) > 0);
     world_.finish(why_broken_off(), std::bind_front(&SecondRuns::without, &second_runs_));
 
     outcome.interrupted |= interrupted_ || observer_.interrupted();
-    return {std::move(outcome), has_crashed ? "" : std::move(why_blind), world_.client().do_writes_fail()};
+    return {std::move(outcome), is_explained ? "" : std::move(why_blind), world_.client().do_writes_fail()};
   }
 
   void run_phases(std::initializer_list<void (Phases::*)()> phases) try {

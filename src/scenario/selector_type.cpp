@@ -223,9 +223,12 @@ ValueType<Selector> selector(Selects what, const Members& members) {
 
 ValueType<Selector> fixed_nodes() {
   static const Members kAny;
-  return {R"("*", a node such as 3, a range such as "0..2", or a list of those)", [](const Node& node) {
+  const std::string allowed = R"("*", a node such as 3, a range such as "0..2", or a list of those)";
+  return {allowed, [allowed](const Node& node) {
             const Reading<Selector> nodes = selector(Selects::nodes, kAny).read(node);
-            return nodes.value && node.as<Table>() == nullptr ? nodes : Reading<Selector>();
+            return nodes.value && node.as<Table>() == nullptr
+                       ? nodes
+                       : Reading<Selector>{.why = mismatch(allowed, node)};
           }};
 }
 

@@ -85,7 +85,7 @@ TEST_F(FoundFailures, AReportAcceptsAllThatItShows) {
 TEST_F(FoundFailures, ShrinkKeepsTheSavedSignature) {
   const std::string it = pair("if not due or back == now: print('BUG', 'late' if back else 'early')", kCut);
   EXPECT_THAT(command("shrink", it).out, Not(HasSubstr("partition")));
-  folder_.write("it.signature", "forbidden: BUG late\n");
+  folder_.write("it.signature", "forbidden-line: BUG late\n");
   EXPECT_THAT(command("shrink", it).out, HasSubstr("kind = \"partition\""));
 }
 
@@ -105,14 +105,14 @@ TEST_F(FoundFailures, TheAdvisedRecoveryPeriodLetsASlowDetectorPass) {
   const Ended failed = command("try", pair(slow), {"--only=dead machine"});
   EXPECT_THAT(failed.out, AllOf(HasSubstr("after a wait of 1h; \"quiet\" in [clients]"),
                                 Not(HasSubstr("never detected"))));
-  EXPECT_EQ(command("try", pair(slow, "clients.quiet = '80m'"), {"--only=dead machine"}).exit_code, 0);
+  EXPECT_EQ(command("try", pair(slow), {"--only=dead machine", "--set=clients.quiet=80m"}).exit_code, 0);
 }
 
 TEST_F(FoundFailures, AnEndlessExchangeBesideAFailureHasItsRate) {
   const std::string it =
       pair("if back == now or got == b'ask': status = '-'; udp.sendto(b'ask', peer)",
            std::string(kCut) + kInvariants + "clients.quiet = '15s'\nnetwork.latency = '20ms'");
-  EXPECT_THAT(command("run", it).out, HasSubstr("nodes 0 and 1 still exchange 102 packets a second"));
+  EXPECT_THAT(command("run", it).out, HasSubstr("nodes 0 and 1 still exchange 52 packets a second"));
 }
 
 TEST_F(FoundFailures, AnInvariantThatBreaksAgainWarns) {
@@ -124,6 +124,32 @@ TEST_F(FoundFailures, AnInvariantThatBreaksAgainWarns) {
   EXPECT_THAT(with_period("60"),
               AllOf(HasSubstr("breaks the invariant \"a\" again"), HasSubstr("verdict: pass")));
   EXPECT_THAT(with_period("1e9"), AllOf(Not(HasSubstr("breaks")), HasSubstr("verdict: pass")));
+}
+
+TEST_F(FoundFailures, TryWatchesInvariantsForAWholeMinute) {
+  const std::string it = pair("status = 'b' if back and (now - back) % 60 > 50 else 'a b'", kInvariants);
+  EXPECT_THAT(command("try", it, {"--only=partition"}).out, HasSubstr("relapses"));
+}
+
+TEST_F(FoundFailures, AFailureThatOnlyTheFirstRunShowsDoesNotRepeatExactly) {
+  const std::string it = pair("if not posix.access('seen', 0): posix.mkdir('seen'); print('BUG once')");
+  EXPECT_THAT(command("run", it).out, HasSubstr("does not repeat exactly"));
+}
+
+TEST_F(FoundFailures, AnInvariantMustHoldOnlyWithTheNodesThatItNeeds) {
+  const auto exit_with = [this](const std::string& needs, const std::string& more = "") {
+    return command("run",
+                   pair("status = 'a' if was else '-'",
+                        "clients.quiet = '20s'\nnodes.invariants.a = { send = '?', match = 'a', needs_" +
+                            needs + " }") +
+                       fault("death", "kill", "nodes = 1\nat = '9s'") + more)
+        .exit_code;
+  };
+  for (const char* met : {"all = 0", "any = '*'", "quorum = 0"}) EXPECT_EQ(exit_with(met), 1) << met;
+  for (const char* unmet : {"all = '*'", "any = 1", "quorum = '*'"}) EXPECT_EQ(exit_with(unmet), 0) << unmet;
+  EXPECT_EQ(exit_with("any = '*'", fault("cut", "partition", "between = [0, 1]\nfor = '3s'")), 0);
+  EXPECT_EQ(exit_with("any = '*'", fault("loss", "drop", "probability = '10%'\nfor = '8s'")), 1);
+  EXPECT_EQ(exit_with("any = { count = 1 }"), 64);
 }
 
 TEST_F(FoundFailures, FalsePositivesWithoutAFaultWarn) {

@@ -106,6 +106,27 @@ TEST_F(SlowImageSources, TryBuildsAFixFirst_AndOnlyTheSavedFailureSaysThatItRuns
   const nlohmann::json replayed = json_of("saved/scenario.toml");
   EXPECT_EQ(replayed["verdict"], "fail");
   EXPECT_EQ(caveats_on_image(replayed), 1);
+  EXPECT_EQ(json_of("saved/scenario.toml", "--set=nodes.pinned=false")["verdict"], "pass");
+}
+
+TEST_F(ImageSources, EqualBuildsRunOnceAfterTheirBase_AndTheNameOfTheProjectIsNoChange) {
+  write_project_with_two_releases();
+  folder_.write("Dockerfile", "new");
+  const auto checked = [this](const std::string& project, const char* option) {
+    folder_.write("compose.yaml", "name: " + project + R"(
+services:
+  n1: &node { build: { additional_contexts: { core: 'service:base' } }, command: peer n1 }
+  n2: *node
+  base: { build: ., image: base, profiles: [never] })");
+    return hearsay({"check", "it.toml", "--repeat=1", option}, surroundings());
+  };
+  EXPECT_EQ(checked("shop", "--update").exit_code, 0);
+  ASSERT_EQ(shell("grep -E '^(build|save) ' calls >some"), 0);
+  EXPECT_THAT(text_of(folder_.path("some")),
+              ::testing::MatchesRegex("build --tag base --load [^\n]*\nbuild --tag shop-n1 --tag shop-n2 "
+                                      "--load [^\n]*core=docker-image://base [^\n]*\nsave [^\n]*\n"));
+  EXPECT_THAT(checked("job17", "--details").out,
+              ::testing::AllOf(HasSubstr("verdict"), Not(HasSubstr("job17"))));
 }
 
 TEST_F(ImageSources, WhatGivesNoContainersIsNamed) {

@@ -116,6 +116,17 @@ TEST_F(Images, ANodeWhoseOnlySeedIsDeadWarns) {
   EXPECT_THAT(ended.out, HasSubstr("its only seed"));
 }
 
+TEST_F(Images, ADeadSeedExcusesAChainOfSeeds) {
+  make_image();
+  write_compose("test $(hostname) = $1 || { sleep 1; nc $1 80 </dev/null; } || exit 3",
+                "    command: n1\n    restart: on-failure\n", "  n3: { <<: *node, command: n2 }\n");
+  const Ended ended = run_with(fault("death", "kill", "nodes = 0\nat = '1s'") +
+                                   fault("down", "kill", "nodes = [1, 2]\nat = '2s'\nrestart_after = '1s'"),
+                               {"--set=clients.quiet=1m", "--json=-"});
+  EXPECT_EQ(ended.exit_code, 0);
+  EXPECT_THAT(ended.out, HasSubstr("its seeds lead only to the dead node 0"));
+}
+
 TEST_F(Images, ADeadSeedExcusesNoNodeThatWouldExitAnyway) {
   make_image();
   write_compose("mkdir /data/lock || exit 3", "    command: n1\n");

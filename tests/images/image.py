@@ -4,7 +4,8 @@
     image.py FILE [QUIRK...]
 
 The quirk "damaged" changes a layer after its digest was taken, "foreign" names another processor, and "escapes=PATH"
-adds a link to PATH with files below it. "adds=FILE" puts a program into /bin, and "bare" leaves out all else. "layered"
+adds a link to PATH with files below it. "adds=FILE" puts a program into /bin, with its libraries.
+"bare" leaves out all else. "layered"
 adds a hard link, and a folder that a later layer replaces. "config=JSON" sets keys of the configuration. With "folder",
 FILE is the folder that skopeo writes.
 """
@@ -12,6 +13,7 @@ import hashlib
 import io
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -44,6 +46,9 @@ def values_of(name: str, quirks: list[str]) -> list[str]:
 
 def layers_for(quirks: list[str]) -> list[Entries]:
     added: Entries = {f"bin/{Path(file).name}": Path(file).read_bytes() for file in values_of("adds", quirks)}
+    for file in values_of("adds", quirks):
+        linked = subprocess.run(["ldd", file], check=False, capture_output=True, text=True).stdout
+        added |= {path[1:]: Path(path).read_bytes() for path in re.findall(r"(/\S+) \(0x", linked)}
     if "bare" in quirks:
         return [added]
     busybox = shutil.which("busybox") or sys.exit("install Debian's busybox-static")

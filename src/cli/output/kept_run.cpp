@@ -46,6 +46,7 @@ namespace hearsay::cli {
 namespace {
 
 std::filesystem::path signature_file_of(std::filesystem::path scenario) {
+  if (scenario.extension() == kEndingOfOriginal) scenario.replace_extension();
   return scenario.replace_extension(".signature");
 }
 

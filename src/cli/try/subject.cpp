@@ -106,8 +106,8 @@ std::optional<Probed> probe_unknown(const std::string& command, const SubjectOpt
 
 /// Throws unless the key of a setting belongs to a description. All other keys would have no effect.
 void check_setting(const std::string& setting) {
-  constexpr std::array kOfDescription = {"nodes",         "search",         "known",       "expect",
-                                         "cluster.nodes", "cluster.groups", "publish.keys"};
+  constexpr std::array kOfDescription = {"nodes",         "search",         "known",        "expect",
+                                         "cluster.nodes", "cluster.groups", "publish.keys", "clients.quiet"};
   if (std::ranges::none_of(kOfDescription,
                            [&](const char* key) { return trimmed(setting).starts_with(key); }))
     throw InputError(fmt::format(

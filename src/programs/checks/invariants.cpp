@@ -121,10 +121,8 @@ class Settled final : public Check {
     }
   }
 
-  /// What broke once after the faults may break again with a timer. Most timers fire at least once a minute.
-  Tick watches_until() const override {
-    return broken_at_ && settles() == 0 ? *broken_at_ + 70 * kSecond : 0;
-  }
+  /// What broke once after the faults may break again with a timer.
+  Tick watches_until() const override { return broken_at_ && settles() == 0 ? *broken_at_ + kToRelapse : 0; }
 
   void finish(measure::Programs& found) const override {
     for (const auto& [name, finding] : relapses_) found.add(kWarning, finding);

@@ -17,4 +17,7 @@ bool has_invariants(const scenario::Scenario& scenario, bool (*is_such)(const sc
 measure::Finding finding_of(const history::Inquiry& inquiry, const scenario::Ask& ask,
                             const std::string& when);
 
+/// So long a watch shows an invariant that a timer breaks. Most timers fire at least once a minute.
+inline constexpr Duration kToRelapse = 70 * kSecond;
+
 }  // namespace hearsay::checks

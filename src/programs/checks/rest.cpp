@@ -114,6 +114,7 @@ class Rest final : public Check {
   void note_exchange(measure::Programs& found) const {
     constexpr std::size_t kLeastEachWay = 100;
     const Tick calm_since = history_.disturbances().calm_since();
+    if (first_fault_ < kSecond) return;  // Nothing shows the usual rate.
     if (!why_not_judged().empty() || !history_.is_waiting() || calm_since > now_ - kWindow) return;
     std::map<std::pair<NodeId, NodeId>, std::array<std::size_t, 2>> by_pair;
     for (const Sent& each : sent_) ++by_pair[std::minmax(each.from, each.to)][each.from < each.to ? 0 : 1];

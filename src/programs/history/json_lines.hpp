@@ -1,6 +1,6 @@
 #pragma once
 
-// The history of a run as a file, for checkers and people. docs/contributing/formats.md describes it.
+// The history of a run as a file, for checkers and people. docs/rules/formats.md describes it.
 
 #include <nlohmann/json_fwd.hpp>
 

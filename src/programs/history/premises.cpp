@@ -6,8 +6,17 @@
 #include "scenario/groups.hpp"
 
 namespace hearsay::history {
+namespace {
 
-std::string why_waived(const scenario::Ask& invariant, NodeId node, const History& history) {
+bool is_mild_loss(const scenario::Fault& fault) {
+  return fault.drops_uniformly() && fault.has("probability") && !fault.ramp &&
+         fault.get<double>("probability") <= 0.1;
+}
+
+}  // namespace
+
+std::string why_waived(const scenario::Ask& invariant, NodeId node, const scenario::Scenario& scenario,
+                       const History& history) {
   const Lives& lives = history.lives();
   const auto count = [&history](const scenario::Selector& among, const auto& is_such) {
     NodeId nodes = 0;
@@ -34,8 +43,10 @@ std::string why_waived(const scenario::Ask& invariant, NodeId node, const Histor
   for (NodeId each = 0; each < history.nodes(); ++each)
     if (is_lost(each) && (!invariant.needs_quorum || scenario::selects(*invariant.needs_quorum, each)))
       losses.insert(lives.last_end(each).by);
-  const bool has_other_faults =
-      history.disturbances().last_change([&losses](Fate step) { return !losses.contains(step); }) != kEver;
+  const auto may_unseat = [&](Fate step) {
+    return !losses.contains(step) && (step == kGoesOn || !is_mild_loss(scenario.faults.at(step - 1U)));
+  };
+  const bool has_other_faults = history.disturbances().last_change(may_unseat) != kEver;
   return !losses.empty() && has_other_faults
              ? "a node is lost, and other faults may have unseated those that could take over"
              : "";

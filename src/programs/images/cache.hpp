@@ -1,5 +1,5 @@
 // The user's cache of unpacked images. Processes may share it, but only one thread may use it at a time.
-// docs/contributing/formats.md has its layout.
+// docs/rules/formats.md has its layout.
 #pragma once
 
 #include <cstdint>

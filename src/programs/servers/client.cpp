@@ -162,9 +162,11 @@ Duration time_to_settle(const scenario::Server& server) {
 
 }  // namespace
 
+/// A server may close an idle subscription while Hearsay waits in vain for the members. That is no fault of
+/// `read`.
 Tick ServerClient::forms() const {
   for (const Watcher* watcher : watchers_)
-    if (watcher->saw_an_end())
+    if (watcher->saw_an_end() && (watcher->key() == "members" || !members_ || members_->has_formed()))
       throw CannotRun(
           fmt::format("the answer to {} in [nodes] has ended, so it cannot be followed; to ask again and "
                       "again, add every = \"500ms\"",

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "base/text.hpp"
+#include "programs/checks/invariants.hpp"
 #include "programs/history/premises.hpp"
 
 namespace hearsay::programs {
@@ -26,7 +27,8 @@ std::set<Fate> steps_excepted_by(const scenario::Ask& ask, const scenario::Scena
 
 Invariant::Invariant(const std::string& name, const scenario::Scenario& scenario, const Cluster& cluster,
                      Requests& requests, history::History& history, std::function<bool()> is_right)
-    : name_(name),
+    : scenario_(scenario),
+      name_(name),
       key_("invariants." + name),
       cluster_(cluster),
       history_(history),
@@ -34,6 +36,7 @@ Invariant::Invariant(const std::string& name, const scenario::Scenario& scenario
       is_right_(std::move(is_right)),
       deadlines_(cluster.nodes(), kNever),
       excepted_(cluster.nodes()),
+      may_relapse_(scenario.clients.watch >= checks::kToRelapse),
       watcher_(key_,
                [&name](const scenario::Server& server) {
                  const auto own = server.invariants.find(name);
@@ -124,7 +127,7 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
   using Is = Requests::Answer::Is;
   if (!can_answer(node) || paused_[node] > asked) return;
   const std::string why_waived =
-      answer.is == Is::yes ? "" : history::why_waived(watcher_.ask(node), node, history_);
+      answer.is == Is::yes ? "" : history::why_waived(watcher_.ask(node), node, scenario_, history_);
   const Is is = why_waived.empty() ? answer.is : Is::yes;
   may_relapse_ |=
       history_.phase().phase == history::Phase::wait && is == Is::no && !watcher_.ask(node).only_warns;

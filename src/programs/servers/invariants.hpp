@@ -44,6 +44,7 @@ class Invariant {
   bool wants(NodeId node) const;
   void take(NodeId node, Tick asked, const Requests::Answer& answer);
 
+  const scenario::Scenario& scenario_;
   const std::string& name_;
   std::string key_;
   const Cluster& cluster_;
@@ -52,7 +53,7 @@ class Invariant {
   std::function<bool()> is_right_;
   std::vector<Tick> deadlines_;           // Each node was last asked for this deadline.
   std::vector<std::set<Fate>> excepted_;  // "except" names these steps for each node.
-  bool may_relapse_ = false;              // It was violated in the recovery period.
+  bool may_relapse_ = false;              // It was violated in the recovery period, or "watch" is long.
   Tick wrong_at_ = 0;                     // An answer last came while the cluster was not right.
   Tick broken_at_ = kEver;                // An answer last broke the suspended invariant at this time.
   Tick right_again_ = kEver;              // The steps up to this time no longer suspend the invariant.

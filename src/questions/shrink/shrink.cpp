@@ -290,15 +290,17 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   if (played.thrown) std::rethrow_exception(played.thrown);
   if (const auto& programs = played.outcome.value().programs) runs.spend(programs->work);
   const std::optional<verdict::Failure> failure = runs.same_in_result(smallest, played.outcome.value());
-  if (!failure && (plan.patience || scenario.programs.server) && plan.lessons.to_show != kNever &&
+  if (!failure && (plan.patience || scenario.programs.server) &&
       (plan.most != 0U || plan.least_runs > 0)) {  // what is left is only slow
     ShrinkPlan patient = plan;
     patient.failed = &outcome;
-    patient.most = runs.work_left();
-    patient.least_runs -= std::min(plan.least_runs, runs.count());
+    const bool gives_up = plan.lessons.to_show == kNever;  // The result is then the run as it was.
+    patient.most = gives_up ? 0 : runs.work_left();
+    patient.least_runs = gives_up ? 0 : plan.least_runs - std::min(plan.least_runs, runs.count());
     patient.signature = target->signature();
-    patient.lessons.to_show =
-        longer_to_show(plan.lessons.to_show, *target, played.outcome->programs.value().waits);
+    if (!gives_up)
+      patient.lessons.to_show =
+          longer_to_show(plan.lessons.to_show, *target, played.outcome->programs.value().waits);
     return shrink(runner, variant_of(scenario, be_patient(search::TestCase::of(scenario))).value(), listener,
                   patient);
   }

@@ -8,7 +8,9 @@
 #include <array>
 #include <set>
 
+#include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/invariants.hpp"
 #include "programs/checks/kinds.hpp"
 #include "questions/try/profile.hpp"
 #include "questions/try/simple_tests.hpp"
@@ -58,6 +60,8 @@ class ServerRows {
                : "The cluster is split in two for about a minute.",
         minute_, cut("split", kSecond, minute_))
         .suite = Row::Suite::both;
+    if (subject_.has_invariants())
+      rows_.back().test.set_text("clients", "watch", format_duration(checks::kToRelapse));
     add("loss", "One in five datagrams, TCP packets or HTTP requests is dropped.", kHalfMinute,
         {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)})
         .suite = Row::Suite::both;

@@ -56,6 +56,7 @@ class SuiteFitter {
     std::vector<Row> rows = standard_rows(subject_, seed);
     for (Row& row : rows) {
       row.test.expectations.clear();  // `check` compares the traffic itself.
+      row.test.rest.table_at("clients").erase("watch");
       row.test.deadline = deadline;
       if (row.name == kDeadMachine && subject_.has_members()) measure_detection(row);
     }

@@ -1,6 +1,6 @@
 #pragma once
 
-// The files that hold records: the part of a search, and a file of nights. See docs/contributing/formats.md.
+// The files that hold records: the part of a search, and a file of nights. See docs/rules/formats.md.
 
 #include <nlohmann/json_fwd.hpp>
 

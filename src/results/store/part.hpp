@@ -1,6 +1,6 @@
 #pragma once
 
-// The part of a sweep that one shard measures: docs/contributing/formats.md.
+// The part of a sweep that one shard measures: docs/rules/formats.md.
 
 #include <chrono>
 #include <cstddef>

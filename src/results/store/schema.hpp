@@ -1,6 +1,6 @@
 #pragma once
 
-// The tables of a store; docs/contributing/formats.md explains them.
+// The tables of a store; docs/rules/formats.md explains them.
 
 #include "results/store/columns.hpp"
 #include "results/store/sqlite.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-// What a sweep has measured so far, in a file that outlives it: docs/contributing/formats.md.
+// What a sweep has measured so far, in a file that outlives it: docs/rules/formats.md.
 
 #include <cstddef>
 #include <cstdint>
