@@ -37,7 +37,10 @@ Trouble trouble_of(runner::Runner& runner, const std::string& description,
   settings.insert(settings.begin(), {"publish.deadline=10s", "clients.quiet=2m"});
   const scenario::Scenario scenario = runner::load_text(description, "the draft", settings);
   const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, outcome_of_one_run(runner, scenario));
-  return bugs.empty() ? Trouble() : Trouble{printable(bugs.front().text()), bugs.front().finding.flaw};
+  if (bugs.empty()) return {};
+  Trouble trouble = {printable(bugs.front().text()), bugs.front().finding.flaw};
+  for (const verdict::Failure& each : bugs) trouble.requests.insert(each.finding.request);
+  return trouble;
 } catch (const CannotRun& error) {
   std::string_view why = error.what();
   why = why.substr(0, why.find('\n'));

@@ -3,6 +3,7 @@
 // Single runs that show whether a description works.
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,7 @@ struct Trouble {
   std::string why = {};  ///< This is the first line of what went wrong. It is empty if the run passed.
   std::optional<measure::Flaw> bug = {};  ///< The cluster has formed, and a check has found this.
   bool writes_fail = false;               ///< See WritesFail.
+  std::set<std::string> requests = {};    ///< These have shown the bugs.
 
   bool has_run() const { return why.empty() || bug; }
 };

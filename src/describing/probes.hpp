@@ -7,7 +7,11 @@
 //                  finds. `selects` names the nodes on which it succeeds, for `needs_all` and its like.
 // [[credentials]]  `find` has a pattern for each value, such as a password. The other keys belong to [nodes].
 //
-// It may also have `quiet`, a recovery period that follows the values, and a `caveat` about its writes.
+// It may also have these keys:
+//
+// quiet            A recovery period that follows the values.
+// caveat           A sentence about its writes.
+// formed_by        The cluster has not formed unless this invariant holds without faults.
 //
 // A probe says nothing about the state of the cluster. So a check whose probes succeed is always kept.
 #pragma once

@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "describing/calm_run.hpp"
@@ -152,8 +153,12 @@ class Recognition {
       }
     }
     take_if_it_judges({"agree"});
-    const bool was_sound = take_if_it_judges({"invariants"}).why.empty();
-    loses_without_faults_ = take_if_it_judges({"write", "read"}).bug.has_value() && was_sound;
+    const Trouble trouble = take_if_it_judges({"invariants"});
+    if (const scenario::Text* const name = server_.shipped.find_text("formed_by");
+        name != nullptr && trouble.requests.contains(name->text))
+      throw CannotRun("the nodes know each other, but form no cluster that serves. Without any fault, " +
+                      trouble.why);
+    loses_without_faults_ = take_if_it_judges({"write", "read"}).bug.has_value() && !trouble.bug;
   }
 
   void add_expectations() {

@@ -35,10 +35,9 @@ TEST(BadUsage, IsRefused) {
   for (const Refused& refused : std::vector<Refused>{
            {{}, "hearsay run my.toml"},
            {{"nonsense"},
-            "hearsay: there is no command \"nonsense\"; known names: \"try\", \"init\", \"run\", "
-            "\"check\", \"explain\", \"shrink\", \"keep\", \"compare\", \"limit\", \"sweep\", \"report\", "
-            "\"merge\", "
-            "\"test\", \"up\" and \"list\""},
+            "hearsay: there is no command \"nonsense\"; known names: \"run\", \"check\", \"compare\", "
+            "\"try\", \"init\", \"up\", \"explain\", \"shrink\", \"keep\", \"limit\", \"sweep\", \"report\", "
+            "\"merge\", \"test\" and \"list\""},
            {{"rnu", file}, "hearsay: there is no command \"rnu\"; did you mean \"run\"?"},
            {{"list", "fautls"}, "list: there is no command \"fautls\"; did you mean \"faults\"?"},
            {{"--seed", "3", "run", file}, "hearsay: there is no option \"--seed\"; --help lists all options"},
@@ -102,7 +101,8 @@ TEST(BadUsage, IsRefused) {
            {{"try", "--workload", "kafka", "./my-node"}, "g-counter"},
            {{"list"}, "list needs more arguments, for example: " HEARSAY_PROGRAM " list faults"},
            {{"list", "birds"},
-            "known names: \"faults\", \"checks\", \"tests\", \"protocols\", \"keys\", \"schema\" and "
+            "known names: \"faults\", \"metrics\", \"checks\", \"tests\", \"protocols\", \"keys\", "
+            "\"schema\" and "
             "\"formats\""},
        })
     expect_refused(hearsay(refused.arguments), refused.why,

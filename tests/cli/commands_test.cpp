@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "cli/commands/commands.hpp"
+#include "describing/shipped.hpp"
 #include "scenario/load.hpp"
 #include "tests/cli/process.hpp"
 
@@ -76,9 +77,11 @@ TEST(List, HasASchemaThatKnowsEveryKeyOfTheScenarios) {
   EXPECT_TRUE(schema["properties"]["fault"]["items"]["properties"].contains("restart_after"));
   for (const auto& file : std::filesystem::recursive_directory_iterator(HEARSAY_SCENARIOS)) {
     if (file.path().extension() != ".toml") continue;
-    scenario::Table tree = scenario::load(file.path()).tree;
-    for (const char* const of_recognition : {"probe", "credentials"})
-      if (file.path().parent_path().filename() == "images") tree.erase(of_recognition);
+    const bool is_of_image = file.path().parent_path().filename() == "images";
+    scenario::Table tree = is_of_image ? describing::shipped_tree("images/" + file.path().stem().string())
+                                       : scenario::load(file.path()).tree;
+    for (const char* const of_recognition : {"probe", "credentials", "quiet", "caveat", "formed_by"})
+      if (is_of_image) tree.erase(of_recognition);
     EXPECT_THAT(unknown_to(schema, tree), IsEmpty()) << file.path();
   }
 }

@@ -78,7 +78,7 @@ TEST_F(AfterAFailure, ASearchThatKeepsGoingShrinksItAtOnce) {
   EXPECT_TRUE(is_candidate(std::ranges::find(started_, "partition", &Scenario::name)[1]));
 }
 
-TEST_F(AfterAFailure, ShrinkingLeavesTheTestsTheirShareAndSaysWhatIsLeft) {
+TEST_F(AfterAFailure, ShrinkingLeavesTheTestsTheirShare) {
   plan_.keeps_going = true;
   const Searched searched = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
@@ -93,8 +93,23 @@ TEST_F(AfterAFailure, ShrinkingLeavesTheTestsTheirShareAndSaysWhatIsLeft) {
   EXPECT_GT(second, std::ranges::find(started_, "flapping", &Scenario::name));
   for (const std::size_t i : {0U, 1U}) {
     EXPECT_TRUE(searched.failures[i].smallest.has_value());
-    EXPECT_TRUE(searched.example(i).may_shrink);
+    EXPECT_FALSE(searched.example(i).may_shrink);  // One step needs fewer than the least candidates.
   }
+}
+
+TEST_F(AfterAFailure, ShrinkingSaysThatItsBudgetRanOut) {
+  plan_.only = {"search"};
+  plan_.rounds = 9;
+  const Searched searched = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (is_candidate(scenario))
+      outcome.programs->work = 1'000'000;
+    else if (scenario.faults.size() > 12)
+      crash(outcome, "many");
+    return outcome;
+  });
+  EXPECT_TRUE(searched.failures.at(0).smallest.value().may_shrink);
+  EXPECT_TRUE(searched.example().may_shrink);
 }
 
 TEST_F(AfterAFailure, AnotherOneThatTheMinimizerMeetsIsReported) {

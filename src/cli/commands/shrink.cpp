@@ -33,8 +33,9 @@ int shrink(const ShrinkOptions& options) {
   runner::catch_interrupts();
   runner::LocalRunner local;
   const auto shrunk_to = [&](const std::string& signature) {
-    return questions::shrink(local, scenarios.front(), progress_line(),
-                             {.signature = signature, .keeps_best_run = true});
+    return questions::shrink(
+        local, scenarios.front(), progress_line(),
+        {.signature = signature, .undisturbed = [] { return std::make_shared<runner::Undisturbed>(); }});
   };
   const std::string saved = saved_signature_of(scenarios.front().file);
   std::optional<questions::Smallest> found = shrunk_to(saved);

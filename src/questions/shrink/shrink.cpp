@@ -13,7 +13,6 @@
 #include "programs/purpose.hpp"
 #include "questions/shrink/target.hpp"
 #include "questions/story.hpp"
-#include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
 #include "scenario/secrets.hpp"
@@ -250,7 +249,7 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   const scenario::Scenario first =
       programs::prepare(variant_of(scenario, test).value(), {scenario::Purpose::original});
   const measure::Outcome outcome = plan.failed != nullptr ? *plan.failed : runner::run_once(runner, first);
-  if (outcome.interrupted || (runner.interrupted() && !plan.keeps_best_run)) return {};
+  if (outcome.interrupted || (runner.interrupted() && !plan.undisturbed)) return {};
   const std::optional<verdict::Failure> target = target_of(first, outcome, plan.signature);
   if (!target || (!plan.signature.empty() && !scenario::is_masked_form(plan.signature, target->signature())))
     return {};
@@ -270,8 +269,7 @@ std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario&
   runs.confirm(minimal.thresholds);
   Smallest found = {.thresholds = std::move(minimal.thresholds), .steps = std::move(minimal.steps)};
   const bool is_interrupted = runner.interrupted();
-  std::optional<runner::Undisturbed> undisturbed;
-  if (plan.keeps_best_run) undisturbed.emplace();
+  std::shared_ptr<void> undisturbed = plan.undisturbed ? plan.undisturbed() : nullptr;
 
   const auto be_patient = [&](search::TestCase patient) {
     if (plan.patience) patient.quiet = plan.patience;

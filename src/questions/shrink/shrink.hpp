@@ -83,8 +83,9 @@ struct ShrinkPlan {
   /// shorter one.
   std::optional<Duration> patience = {};
 
-  /// An interruption ends only the search. The smallest failing run so far is then the result.
-  bool keeps_best_run = false;
+  /// With this, an interruption ends only the search, and the smallest failing run so far is the result. The
+  /// runner ignores the interruption while the returned object lives.
+  std::function<std::shared_ptr<void>()> undisturbed = {};
 
   ShrinkLessons lessons = {};
 
@@ -107,7 +108,7 @@ std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
                                              const search::TestCase& test);
 
 /// Makes a scenario smaller as long as it breaks the same expectation with the same signature: see
-/// target.hpp. Returns nothing if the scenario does not fail, or if interrupted without `keeps_best_run`.
+/// target.hpp. Returns nothing if the scenario does not fail, or if interrupted without `undisturbed`.
 std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
                                runner::Listener& listener = runner::nobody(), const ShrinkPlan& plan = {});
 
