@@ -84,7 +84,7 @@ esac
   };
   EXPECT_THAT(caveats_of(run_with("", {"--json=-", "--keep=kept"})), Not(HasSubstr("shop-n1")));
   EXPECT_THAT(text_of(folder_.path("calls")),
-              AllOf(HasSubstr("build --tag shop-n2"), HasSubstr("--build-arg=MODE=fast")));
+              AllOf(HasSubstr("build --tag shop-n1 --tag shop-n2"), HasSubstr("--build-arg=MODE=fast")));
 
   folder_.write("calls", "");
   folder_.write("Dockerfile", "broken");

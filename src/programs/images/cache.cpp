@@ -169,6 +169,15 @@ void note_name(const std::string& name, const CachedName& now) {
   std::ofstream(note_of(name)) << now.stamp << ' ' << now.id << '\n';
 }
 
+std::string cached_with_stamp(const std::string& stamp) {
+  std::error_code missing;
+  for (const fs::path& each : std::vector<fs::path>(fs::directory_iterator(cache_of_images(), missing), {}))
+    if (each.filename().string().starts_with("name-"))
+      if (const CachedName noted = name_in(each); noted.stamp == stamp && is_cached(noted.id))
+        return noted.id;
+  return "";
+}
+
 void pin(const std::string& id) { std::ofstream(folder_of_image(id) / kPinned).flush(); }
 
 void tidy_cache(std::uint64_t most_bytes) {

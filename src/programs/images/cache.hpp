@@ -28,6 +28,9 @@ struct CachedName {
 CachedName cached_name(const std::string& name);
 void note_name(const std::string& name, const CachedName& now);
 
+/// Returns the id of a cached image whose source had this stamp under any name, or an empty text.
+std::string cached_with_stamp(const std::string& stamp);
+
 /// A pinned image is never dropped.
 void pin(const std::string& id);
 

@@ -54,7 +54,8 @@ Image present_image(const std::string& name) {
   const Source source = source_of(name);
   if (!source.fetch && (!is_cached(last.id) || source.is_file)) throw CannotRun(source.why_not);
   if (source.fetch && (last.stamp != source.stamp || !is_cached(last.id))) {
-    last = {source.stamp, add_to_cache(source)};
+    const std::string same = cached_with_stamp(source.stamp);
+    last = {source.stamp, same.empty() ? add_to_cache(source) : same};
     note_name(name, last);
     tidy_cache();
   }
