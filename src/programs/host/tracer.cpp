@@ -16,6 +16,17 @@ namespace {
 
 constexpr useconds_t kPause = 200;
 
+/// A loop is sampled after each of its first instructions, and then after pauses. Some processors never take
+/// an interrupt in the few instructions of a loop that only calls a short function.
+constexpr int kSingleSteps = 400;
+constexpr int kSamples = kSingleSteps + 800;
+
+bool is_stopped(pid_t thread) {
+  siginfo_t news = {};
+  return waitid(P_PID, static_cast<id_t>(thread), &news, WSTOPPED | WNOHANG | WNOWAIT | __WALL) == 0 &&
+         news.si_pid != 0;
+}
+
 /// Whether a thread has not yet left the place where it got a signal: it is there, or in the handler. A deep
 /// stack lacks its outer frames.
 bool leads_to(const Backtrace& now, const Backtrace& at_signal) {
@@ -88,10 +99,11 @@ bool Tracer::serve(pid_t thread) {
   const bool is_looping = has_interrupted_ && thread == spinning_;
   const bool may_be_fatal = signal > 0 && std::ranges::count(kFatalSignals, signal) > 0;
   const bool is_done = is_looping ? note_loop(thread) : may_be_fatal && note_signal(thread, signal);
-  ptrace(is_done ? PTRACE_DETACH : PTRACE_CONT, thread, 0, long{signal});
+  const auto resume = is_looping && samples_ < kSingleSteps ? PTRACE_SINGLESTEP : PTRACE_CONT;
+  ptrace(is_done ? PTRACE_DETACH : resume, thread, 0, is_looping && signal == SIGTRAP ? 0L : long{signal});
   if (is_looping && !is_done) {
     usleep(kPause);
-    ptrace(PTRACE_INTERRUPT, thread, 0, 0);
+    if (!is_stopped(thread)) ptrace(PTRACE_INTERRUPT, thread, 0, 0);
   }
   return is_done;
 }
@@ -100,7 +112,6 @@ bool Tracer::serve(pid_t thread) {
 /// the thread leaves. Only a sample that is further out than all before needs a backtrace. Returns whether
 /// there are enough of them.
 bool Tracer::note_loop(pid_t thread) {
-  constexpr int kSamples = 800;
   if (const std::uint64_t top = stack_pointer_of(thread); samples_ == 0 || top > outermost_) {
     outermost_ = top;
     const std::vector<Frame> frames = frames_of(thread, backtrace_of(thread));
