@@ -12,6 +12,7 @@
 #include "questions/check_sides.hpp"
 #include "questions/earlier_presets.hpp"
 #include "results/verdict/comparable.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/secrets.hpp"
 
 namespace hearsay::questions {

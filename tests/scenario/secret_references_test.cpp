@@ -1,5 +1,6 @@
 #include "scenario/secret_references.hpp"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -5,6 +5,7 @@
 
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
+#include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
 #include "results/verdict/sequential.hpp"
 
