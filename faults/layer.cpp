@@ -341,6 +341,7 @@ std::vector<measure::Evidence> Layer::evidence(Tick end) const {
   std::vector<measure::Evidence> all = evidence_;
   for (std::size_t i = 0; i < all.size(); ++i) {
     all[i].opened = opens_[i] <= end;
+    if (all[i].opened) all[i].began = opens_[i];
     all[i].shared = all[i].shared && all[i].opened;
     if (all[i].on_nodes) all[i].expected_hits = static_cast<double>(all[i].eligible);
   }

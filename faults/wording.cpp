@@ -256,7 +256,9 @@ std::string Wording::sides() const {
     const std::string one = words_for(a, fmt::format("a{}", i));
     const std::string other = is_known  ? ranges_in_words(Selector::of_nodes(drawn[i][1]).ranges)
                               : is_rest ? "all other nodes"
-                                        : words_for(b, fmt::format("b{}", i));
+                              : b.drawn_anew() && a.kind != Selector::Kind::role && !drawn.empty()
+                                  ? shown_count(drawn[i][1].size(), "random node")
+                                  : words_for(b, fmt::format("b{}", i));
     const bool is_link = is_known && !is_rest && drawn[i][0].size() == 1 && drawn[i][1].size() == 1;
     pairs.push_back(is_link ? fmt::format("{} and {}", one, other)
                             : fmt::format("{} on one side and {}{} on the other", one, other,

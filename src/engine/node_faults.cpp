@@ -33,7 +33,7 @@ bool Engine::kill(NodeId node, bool wipe) {
   down_at_.put(node, now_);
   for (Slot version = 0; version < ledger_.opened(); ++version) timers_.drop(version, node);
   holdings_.went_down(node, wipe);
-  ledger_.down(node);
+  ledger_.down(node, now_, network_.faults().acting());
   serve(node);
   if (wipe) ledger_.state().wipe(node, now_, ledger_.holding());
   if (wipe) ledger_.wiped(node);

@@ -122,8 +122,9 @@ bool Ledger::commit(Entry& entry, Tick at) {
   return true;
 }
 
-void Ledger::down(NodeId node) {
+void Ledger::down(NodeId node, Tick at, Fate by) {
   HEARSAY_CHECK(!down_.test(node), "a node went down twice");
+  downtimes_.down(node, at, by);
   if (required_ == Required::nodes_up)
     for (const Slot slot : unreleased_)
       if (entries_[slot].lacked_by(node)) --entries_[slot].lacking;
@@ -133,8 +134,8 @@ void Ledger::down(NodeId node) {
 }
 
 void Ledger::up(NodeId node, Tick at) {
-  back_at_.put(node, at);
   HEARSAY_CHECK(down_.test(node), "a node came up twice");
+  downtimes_.up(node, at);
   if (required_ == Required::nodes_up)
     for (const Slot slot : unreleased_)
       if (entries_[slot].lacked_by(node)) ++entries_[slot].lacking;
@@ -144,6 +145,7 @@ void Ledger::up(NodeId node, Tick at) {
 }
 
 void Ledger::wiped(NodeId node) {
+  downtimes_.wiped(node);
   lives_.put(node, lives_[node] + 1);
   released_at_wipe_.put(node, released());
   for (const Slot slot : unreleased_) forgot(slot, node);
@@ -296,7 +298,7 @@ void Ledger::settle(Slot slot, Tick at) {
   record.end = record.committed == kNever ? End::lost : End::committed;
   record.required = required_nodes();
   record.holding = record.required - entry.lacking;
-  if (entry.lacking > 0 && (up_ < nodes_ || !back_at_.empty())) note_absent_nodes(entry);
+  if (entry.lacking > 0 && (up_ < nodes_ || downtimes_.has_restarts())) note_absent_nodes(entry);
   if (record.end == End::lost) explain(entry);
   entry.misses.clear();
   entry.settled = true;
@@ -308,10 +310,21 @@ void Ledger::settle(Slot slot, Tick at) {
 void Ledger::note_absent_nodes(Entry& entry) const {
   VersionRecord& record = entry.record;
   for (NodeId node = 0; node < nodes_; ++node) {
-    const bool has_returned = record.end == End::lost && back_at_[node] > record.published;
-    if (!must_hold(node) || !entry.lacked_by(node) || (is_up(node) && !has_returned)) continue;
+    if (!must_hold(node) || !entry.lacked_by(node) || (is_up(node) && record.end != End::lost)) continue;
+    const bool is_named = record.down_nodes.size() < VersionRecord::kMostDownNodes;
+    if (is_up(node) || is_named) {
+      const std::vector<Fate> causes = downtimes_.causes(
+          node, record.published, record.never_entered() ? record.published : record.last_learned,
+          messages_.dropped > 0);
+      if (causes.empty()) continue;
+      if (is_named) {
+        record.down_nodes.push_back(node);
+        for (const Fate each : causes)
+          if (each != kGoesOn && std::ranges::count(record.kills, each - 1U) == 0)
+            record.kills.push_back(each - 1U);
+      }
+    }
     ++(is_up(node) ? record.returned : record.down);
-    if (record.down_nodes.size() < VersionRecord::kMostDownNodes) record.down_nodes.push_back(node);
   }
 }
 
@@ -322,9 +335,10 @@ bool Ledger::still_holds(const Entry& entry, NodeId node) const {
 
 /// Call this once for each version, when it is final which nodes hold it.
 void Ledger::count_shortfalls(const Entry& entry) {
-  if (back_at_.empty() || entry.record.foreign || (!entry.held.empty() && entry.lacking == 0)) return;
+  if (!downtimes_.has_restarts() || entry.record.foreign || (!entry.held.empty() && entry.lacking == 0))
+    return;
   for (NodeId node = 0; node < nodes_; ++node)
-    if (back_at_[node] > entry.record.published && is_up(node) && !still_holds(entry, node))
+    if (downtimes_.was_down_after(node, entry.record.published) && is_up(node) && !still_holds(entry, node))
       restarted_.add(node, 1);
 }
 

@@ -16,6 +16,7 @@
 #include "base/ids.hpp"
 #include "base/sparse.hpp"
 #include "base/time.hpp"
+#include "measure/downtimes.hpp"
 #include "measure/event.hpp"
 #include "measure/misses.hpp"
 #include "measure/outcome.hpp"
@@ -53,7 +54,7 @@ class Ledger {
   bool learned(Slot slot, NodeId node, Tick at, NodeId from = kInitiator, Tick left = 0);
 
   /// A node went down, came up, or forgot all that it held and began its next life.
-  void down(NodeId node);
+  void down(NodeId node, Tick at = 0, Fate by = kGoesOn);
   void up(NodeId node, Tick at = 0);
   void wiped(NodeId node);
 
@@ -220,7 +221,7 @@ class Ledger {
   std::vector<Slot> unreleased_;             // versions that are not released, in any order
   Sparse<Life> lives_;
   Sparse<Slot> released_at_wipe_;  // how many versions were released when the node was last wiped
-  Sparse<Tick> back_at_{nodes_};   // when the node last came up again
+  Downtimes downtimes_{nodes_};
   Shortfalls restarted_;
   Tick last_settled_ = 0;
   std::size_t settled_ = 0;  // how many are settled or foreign

@@ -42,6 +42,7 @@ void merge(Evidence& into, const Evidence& next) {
   into.hit += next.hit;
   into.units += next.units;
   into.add_victims(next.victims);
+  into.began = std::max(into.began, next.began);
   into.opened |= next.opened;
   into.shared |= next.shared;
   into.expected_hits += next.expected_hits;

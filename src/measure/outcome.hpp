@@ -71,8 +71,8 @@ struct VersionRecord {
   /// The first few of the nodes that `down` and `returned` count.
   std::vector<NodeId> down_nodes = {};
   static constexpr std::size_t kMostDownNodes = 6;
-  std::uint32_t returned =
-      0;  ///< If lost: the nodes that lack it, were down after its publication, and are back.
+  std::uint32_t returned = 0;  ///< If lost: the nodes that lack it since they were down, and are back.
+  std::vector<std::uint32_t> kills = {};  ///< The indices of the faults that took `down_nodes` down.
 
   /// Whether a late machine or a foreign client may have changed which nodes the version reached.
   bool in_doubt() const { return unsure || latest == kNever; }
@@ -130,6 +130,7 @@ struct Evidence {
 
   HitUnits units = {};
   std::vector<NodeId> victims = {};  ///< The first kMostTimes nodes that it hit, in order.
+  Tick began = 0;                    ///< When it first opened, if it did. Merged runs have the latest time.
 
   void add_victims(const std::vector<NodeId>& more) {
     for (const NodeId node : more)
@@ -222,6 +223,10 @@ struct Waits {
   bool is_short = false;         ///< the run had a short ending
   bool has_short_round = false;  ///< A round has not awaited a failure that the search knows.
 };
+
+/// Says why a run with `cut_short` has no verdict.
+inline constexpr const char* kCutShort =
+    R"(a run spent its budget of steps; "budget" in [clients] sets a larger one)";
 
 /// What a run showed of the user's own program, if nodes run it.
 struct Programs {

@@ -78,7 +78,7 @@ class Replay {
 
   void change(const Happening& each) {
     const What before = std::exchange(states_[each.node], each.what);
-    if (before == What::is_ready) ledger_.down(each.node);
+    if (before == What::is_ready) ledger_.down(each.node, each.at, each.by);
     if (before == What::starts) ledger_.starting(false);
     if (each.what == What::is_ready) ledger_.up(each.node, each.at);
     if (each.what == What::starts) ledger_.starting(true);

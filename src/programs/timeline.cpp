@@ -73,7 +73,7 @@ void Timeline::take(const history::NodeChange& change) {
   if (change.what == Change::paused || change.what == Change::resumed)
     all_.push_back({change.at, change.what == Change::paused ? What::is_paused : What::resumes, change.node});
   if (!change.goes_down()) return;
-  all_.push_back({change.at, What::goes_down, change.node});
+  all_.push_back({.at = change.at, .what = What::goes_down, .node = change.node, .by = change.by});
   own.early.clear();
   own.went_down = std::min(own.went_down, change.at);
   if (change.what != Change::wiped) return;

@@ -23,6 +23,7 @@ struct Happening {
   NodeId from = kInitiator;  ///< kInitiator: a client told it. `node`: nobody saw who did. It is a hint
   Tick earliest = 0;         ///< the node did not serve the version before this
   bool is_told = false;      ///< the node's first learning of a version that it has in the end
+  Fate by = kGoesOn;         ///< the fault that takes it down
 };
 
 /// What a run saw of versions.

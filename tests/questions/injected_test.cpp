@@ -54,6 +54,9 @@ TEST(Injected, EachFaultIsToldAsItWasUnderstood) {
       {"kind = 'partition', between = ['initiator', '*']",
        "During the whole run: cut the network between the initiator on one side and nodes 0..5 on the "
        "other."},
+      {"kind = 'partition', between = [{ count = 4 }, { count = 4 }]",
+       "During the whole run: cut the network between 4 random nodes on one side and 2 random nodes on the "
+       "other."},
       {"kind = 'partition', between = [0, '*']",
        "During the whole run: cut the network between node 0 on one side and nodes 1..5 with the initiator "
        "on the other."}};
@@ -89,6 +92,26 @@ TEST(Injected, ARandomVictimIsNamedInTheFaultAndInTheVersionsThatMissedIt) {
   const std::string text = to_text(result, {.width = 200});
   EXPECT_THAT(text, HasSubstr(fmt::format("kill node {},", victim)));
   EXPECT_THAT(text, HasSubstr(fmt::format("7 versions (4 to 10) missed only node {},", victim)));
+}
+
+TEST(Injected, AVersionNamesOnlyTheKillThatHasCostIt) {
+  const auto text_with = [](const std::string& first) {
+    return to_text(simulated(six_nodes_with(first + ", { name = 'blip', kind = 'kill', nodes = 3, at = '8s', "
+                                                    "restart_after = '1ms', state = 'keep' }")),
+                   {.width = 200});
+  };
+  EXPECT_THAT(text_with("{ name = 'early', kind = 'kill', nodes = 3, at = '2500ms', restart_after = '2s' }"),
+              HasSubstr("2 versions (3 to 4) missed only node 3, which was down (fault \"early\")"));
+  EXPECT_THAT(text_with("{ kind = 'partition', between = [3, '*'], at = '2500ms', for = '2s' }"),
+              ::testing::AllOf(HasSubstr("lost version 3: reached 5 of 6 nodes; \"partition\" dropped"),
+                               ::testing::Not(HasSubstr("was down"))));
+}
+
+TEST(Injected, AWipeBetweenTwoVersionsGetsAdvice) {
+  const Result result =
+      simulated(six_nodes_with("{ kind = 'kill', nodes = 3, at = '2500ms', restart_after = '1ms' }"));
+  EXPECT_THAT(result.judgement.reasons,
+              ::testing::ElementsAre(HasSubstr("the commit rate cannot show its effect")));
 }
 
 TEST(Injected, ABoundOnLostVersionsThatHoldsSaysWhyOthersDoNotCount) {
@@ -144,6 +167,7 @@ RC_GTEST_PROP(Injected, EachFormatHasTheLossOfTheLedger, ()) {
   if (faults.find("partition") != std::string::npos) {  // A comparison leaves it out.
     const double uncut = losses_without_cuts(result.scenario, result.outcome).begin()->second.rate().value();
     RC_ASSERT(uncut <= rate);
+    RC_ASSERT(to_csv(comparison).ends_with(fmt::format(",{},0\r\n", uncut)));
     shown = fmt::format("{:.1f}%", 100 * uncut);
   }
   RC_ASSERT(slide_of(comparison).ticks.at(0).text == shown);

@@ -25,7 +25,7 @@ auto parts(const measure::Taken& taken) {
 auto parts(const measure::VersionRecord& record) {
   const auto& [run, version, end, published, committed, required, holding, learnings, sent, last_learned,
                taken, refused, foreign, down, overtaken, write, coverage, earliest, latest, unsure, sure,
-               down_nodes, returned] = record;
+               down_nodes, returned, kills] = record;
   static_cast<void>(write);
   static_cast<void>(foreign);
   static_cast<void>(sure);
@@ -33,7 +33,7 @@ auto parts(const measure::VersionRecord& record) {
   std::vector<decltype(parts(taken[0]))> by_fault;
   for (const measure::Taken& each : taken) by_fault.push_back(parts(each));
   return std::tuple(run, version, end, published, committed, required, holding, learnings, sent, last_learned,
-                    by_fault, refused, down, overtaken, earliest, latest, unsure, coverage, returned);
+                    by_fault, refused, down, overtaken, earliest, latest, unsure, coverage, returned, kills);
 }
 
 auto parts(const measure::Messages& messages) {
@@ -45,11 +45,11 @@ auto parts(const measure::Messages& messages) {
 
 auto parts(const measure::Evidence& fault) {
   const auto& [name, kind, eligible, hit, added, on_nodes, off, opened, shared, expected_hits, chance,
-               independent, times, instants, units, victims] = fault;
+               independent, times, instants, units, victims, began] = fault;
   const auto& [datagrams, packets, requests, responses] = units;
   EXPECT_EQ(added, 0U);
   return std::tuple(name, kind, eligible, hit, on_nodes, off, opened, shared, expected_hits, chance,
-                    independent, times, instants, datagrams, packets, requests, responses, victims);
+                    independent, times, instants, datagrams, packets, requests, responses, victims, began);
 }
 
 /// As bits, since NaN equals nothing.
@@ -146,7 +146,7 @@ TEST_F(Rows, AreReadAsTheyWereWritten) {
 TEST_F(Rows, HaveTheChecksumThatTheyEverHad) {
   Store(path(), three_rows()).keep(0, all_kinds());
   EXPECT_EQ(Database(path(), Database::Access::write).text("SELECT checksum FROM results"),
-            "10c4a9d9dc48a607937d3a382e8adcaf");
+            "8c6e1f220a2eaeb936d4587a2ac13cbc");
 }
 
 TEST_F(Rows, MayLackWhatNotEveryRunHas) {

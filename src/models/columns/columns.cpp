@@ -161,7 +161,7 @@ class Columns final : private faults::NodeControl {
     down_.set(node);
     was_down_.set(node);
     ++downs_;
-    ledger_.down(node);
+    ledger_.down(node, now_, network_.faults().acting());
     if (wipe) ledger_.wiped(node);
     return true;
   }

@@ -24,8 +24,9 @@ inline constexpr std::string_view kFalseDeaths = "false_deaths";
 inline constexpr std::string_view kMistaken = "mistaken";
 inline constexpr std::string_view kReturns = "returns";
 inline constexpr std::string_view kDeaths = "declared_deaths";
-/// The time from the start of a pause until some node marks the paused one as dead, or until the pause ends.
 inline constexpr std::string_view kUnnoticedPause = "unnoticed_pause";
+/// This tally counts the false positives that come more than a minute after the last fault.
+inline constexpr std::string_view kLateFalseDeaths = "late_false_deaths";
 
 class Beliefs {
  public:
@@ -42,6 +43,8 @@ class Beliefs {
         are_partial_(are_partial),
         is_apart_(nodes),
         is_silent_(nodes) {}
+
+  std::int64_t false_deaths() const { return false_deaths_; }
 
   /// Time 0 has come. What nodes believed before does not count.
   void begin() { has_begun_ = has_changed_ = true; }

@@ -39,9 +39,7 @@ class Membership final : public Check {
     if (const auto* message = std::get_if<history::Message>(&record);
         message != nullptr && message->what == history::Message::What::delivered)
       beliefs_.passed(message->from, message->to, message->at);
-    if (const auto* belief = std::get_if<history::Belief>(&record))
-      belief->is_outdated ? beliefs_.lacks_new_life(belief->node, belief->about, belief->at)
-                          : beliefs_.believes(belief->node, belief->about, belief->is_alive, belief->at);
+    if (const auto* belief = std::get_if<history::Belief>(&record)) note(*belief);
     if (const auto* own = std::get_if<history::SelfBelief>(&record))
       beliefs_.believes_itself(own->node, own->is_alive, own->at);
     if (const auto* ghost = std::get_if<history::Ghost>(&record)) {
@@ -115,6 +113,15 @@ class Membership final : public Check {
     for (NodeId node = 0; node < context_.history.nodes(); ++node)
       if (!context_.history.lives().of(node).has_joined || !is_member(node)) beliefs_.set_absent(node);
     beliefs_.begin();
+  }
+
+  void note(const history::Belief& belief) {
+    if (belief.is_outdated) return beliefs_.lacks_new_life(belief.node, belief.about, belief.at);
+    const std::int64_t before = beliefs_.false_deaths();
+    beliefs_.believes(belief.node, belief.about, belief.is_alive, belief.at);
+    if (beliefs_.false_deaths() > before &&
+        context_.history.disturbances().is_sound_since(belief.at - kMinute))
+      context_.found.measure(kLateFalseDeaths).add(1);
   }
 
   void note(const history::NodeChange& change) {
@@ -201,6 +208,17 @@ Kind membership() {
                  .each = "join",
                  .none = "no node joined late",
                  .censored = "each new node went down before all knew it"}),
+           {.name = kUnnoticedPause,
+            .meaning = "the longest time from the start of a pause until a node marks the paused one as "
+                       "dead, or until the pause ends",
+            .plain = "time to notice a paused node",
+            .unit = Figure::Unit::time,
+            .total = Figure::Total::greatest,
+            .zero = Figure::Zero::never,
+            .story = Story::members,
+            .each = "pause",
+            .none = "no node was paused",
+            .precision = scenario::period_of_members},
            {.name = kDeaths, .meaning = "", .zero = Figure::Zero::never},
            {.name = kWatched, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
       .applies = scenario::has_members,

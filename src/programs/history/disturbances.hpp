@@ -25,6 +25,9 @@ class Disturbances {
   /// fault is part of the network, and does not count.
   Tick calm_since() const;
 
+  /// Whether no fault has acted since then, not even a steady one, and no node is down.
+  bool is_sound_since(Tick at) const { return calm_since() < at && steady_.empty() && down_.empty(); }
+
   /// Says why `calm_since` is kNever in the end.
   const char* why_never_calm() const {
     return steady_.empty() ? "no fault has ended"

@@ -58,8 +58,8 @@ Json subject(const Check& check, const Change& change) {
 Json object(const Check& check) {
   const Json subjects = array_of(check.changes, [&](const Change& change) { return subject(check, change); });
   std::vector<std::string> told = check.told;
-  for (const auto& more :
-       {check.gaps, verdict::caveats_of(check.result.scenario), failing_expectations(check.result.judgement)})
+  for (const auto& more : {check.gaps, verdict::caveats_of(check.result.scenario, check.result.outcome),
+                           failing_expectations(check.result.judgement)})
     told.insert(told.end(), more.begin(), more.end());
   Json shown = result_object(check.result);
   shown["check"] = {{"against", check.against},

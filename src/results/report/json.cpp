@@ -204,7 +204,7 @@ Json result_object(const Result& result) {
           {"bugs", result.judgement.bugs},
           {"lost_versions", lost_version_objects(outcome)},
           {"unchecked", verdict::unchecked(result.scenario).reasons},
-          {"caveats", verdict::caveats_of(result.scenario)}};
+          {"caveats", verdict::caveats_of(result.scenario, result.outcome)}};
 }
 
 std::string json_text(const Json& json) {

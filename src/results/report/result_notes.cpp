@@ -69,7 +69,7 @@ void add_notes_of_programs(const measure::Outcome& outcome, Notes& all) {
     if (!why.empty()) all.push_back({Level::not_checked, fmt::format("not checked: {}: {}", bound, why)});
 }
 
-/// False positives are expected under faults, but not before any.
+/// False positives are expected under faults, but not before any, and not long after the last one.
 void add_false_deaths_without_faults(const Result& result, Notes& all) {
   if (!result.outcome.programs || expectation_on(checks::kFalseDeaths, result.scenario) != nullptr) return;
   for (const measure::Finding& death : result.outcome.programs->findings_of(checks::kFalseDeaths))
@@ -80,6 +80,11 @@ void add_false_deaths_without_faults(const Result& result, Notes& all) {
           {Level::warning, fmt::format("false positives without any fault: {} (seed {}). The expectation "
                                        "\"false_deaths == 0\" makes that fail",
                                        death.text, result.scenario.seed + death.run)});
+  if (const std::optional<measure::Tally> late = result.outcome.programs->tally_of(checks::kLateFalseDeaths))
+    all.push_back({.level = Level::warning,
+                   .text = shown_count(late->count, "false positive") +
+                           " came more than a minute after the last fault had ended",
+                   .topic = std::string(checks::kLateFalseDeaths)});
 }
 
 }  // namespace
@@ -95,7 +100,7 @@ Notes notes_of(const Result& result) {
   for (const std::string& bug : result.judgement.bugs) all.push_back({Level::failure, bug_report(bug)});
   add_notes_of_programs(result.outcome, all);
   add_false_deaths_without_faults(result, all);
-  for (const std::string& caveat : verdict::caveats_of(result.scenario))
+  for (const std::string& caveat : verdict::caveats_of(result.scenario, result.outcome))
     all.push_back({Level::warning, caveat});
   if (std::string text = verdict::unchecked(result.scenario).text(); !text.empty())
     all.push_back({.level = Level::warning, .text = std::move(text), .topic = kTopicOfModel});

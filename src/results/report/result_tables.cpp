@@ -4,12 +4,12 @@
 #include <fmt/ranges.h>
 
 #include <map>
+#include <tuple>
 
 #include "base/rounded.hpp"
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "faults/kinds.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -52,10 +52,8 @@ std::string down_nodes_of(const VersionRecord& version) {
 /// Returns `was down (fault "crash")`, or `were down for a while`.
 std::string absence_in_words(const Outcome& outcome, const VersionRecord& version) {
   std::vector<std::string> kills;
-  for (const measure::Evidence& fault : outcome.faults)
-    if (std::ranges::find_first_of(fault.victims, version.down_nodes) != fault.victims.end() &&
-        faults::kind_named(fault.kind).known.effect == scenario::Effect::stops)
-      kills.push_back(quote(fault.name));
+  for (std::uint32_t i = 0; i < outcome.faults.size(); ++i)
+    if (std::ranges::count(version.kills, i) > 0) kills.push_back(quote(outcome.faults[i].name));
   return fmt::format("{} down{}{}", absent(version) == 1 ? "was" : "were",
                      version.returned > 0 ? " for a while" : "",
                      kills.empty() ? "" : fmt::format(" (fault {})", fmt::join(kills, " or ")));
@@ -133,10 +131,12 @@ Table expectations_of(const Result& result) {
 
 std::vector<std::string> lost_to_down_nodes(const Outcome& outcome) {
   constexpr std::size_t kMostGroups = 5;
-  std::map<std::pair<std::uint32_t, std::vector<NodeId>>, std::vector<const VersionRecord*>> groups;
+  std::map<std::tuple<std::uint32_t, std::vector<NodeId>, std::vector<std::uint32_t>>,
+           std::vector<const VersionRecord*>>
+      groups;
   for (const VersionRecord& version : outcome.versions)
     if (missed_only_down_nodes(outcome, version))
-      groups[{absent(version), version.down_nodes}].push_back(&version);
+      groups[{absent(version), version.down_nodes, version.kills}].push_back(&version);
   std::vector<std::string> sentences;
   std::size_t untold = 0;
   for (const auto& [nodes, all] : groups) {

@@ -98,7 +98,8 @@ struct Declared<measure::VersionRecord> {
   using T = measure::VersionRecord;
   static constexpr std::tuple kFields = {store::detail("sent", &T::sent), store::detail("sure", &T::sure),
                                          store::detail("down_nodes", &T::down_nodes),
-                                         store::detail("returned", &T::returned)};
+                                         store::detail("returned", &T::returned),
+                                         store::detail("kills", &T::kills)};
 };
 
 template <>
@@ -110,7 +111,8 @@ struct Declared<measure::NearWindows> {
 template <>
 struct Declared<measure::Evidence> {
   using T = measure::Evidence;
-  static constexpr std::tuple kFields = {store::detail("victims", &T::victims)};
+  static constexpr std::tuple kFields = {store::detail("victims", &T::victims),
+                                         store::detail("began", &T::began)};
 };
 
 template <>

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <algorithm>
 
 #include "base/text.hpp"
 #include "base/units.hpp"
@@ -26,7 +27,7 @@ std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario) {
   return all;
 }
 
-std::vector<std::string> caveats_of(const scenario::Scenario& scenario) {
+std::vector<std::string> caveats_of(const scenario::Scenario& scenario, const measure::Outcome& outcome) {
   std::vector<std::string> all = caveats_of_nodes(scenario);
   const scenario::Publish& publish = scenario.publish;
   if (!publish.has_default_versions || publish.versions == 0) return all;
@@ -35,9 +36,12 @@ std::vector<std::string> caveats_of(const scenario::Scenario& scenario) {
   Tick end = 0;
   for (const scenario::Fault& fault : scenario.faults) {
     const scenario::Spread times = fault.spread.value_or(scenario::Spread{fault.window});
-    const Tick latest = times.earliest.at + times.at;
+    const auto seen = std::ranges::find(outcome.faults, fault.name, &measure::Evidence::name);
+    const bool is_cued = scenario::is_cued(fault) && seen != outcome.faults.end();
+    const Tick latest = is_cued ? seen->began : times.earliest.at + times.at;
+    const bool varies = times.earliest.at <= last_write && (!is_cued || outcome.runs > 1);
     if (!fault.is_on_messages || latest <= last_write) continue;
-    late.push_back(quote(fault.name) + (times.earliest.at <= last_write ? " in some runs" : ""));
+    late.push_back(quote(fault.name) + (varies ? " in some runs" : ""));
     end = std::max(
         end, latest + (times.earliest.length == kNever ? last_write : times.earliest.length + times.length));
   }

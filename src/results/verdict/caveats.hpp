@@ -4,12 +4,13 @@
 #include <string>
 #include <vector>
 
+#include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::verdict {
 
 /// Returns the sentences that stand beside the verdict.
-std::vector<std::string> caveats_of(const scenario::Scenario& scenario);
+std::vector<std::string> caveats_of(const scenario::Scenario& scenario, const measure::Outcome& outcome);
 
 /// Returns those that also hold with other faults and writes.
 std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario);

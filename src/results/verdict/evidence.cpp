@@ -14,6 +14,11 @@ using measure::Evidence;
 
 std::string cause_on_nodes(const Evidence& fault, Duration first_publish) {
   if (fault.eligible == 0) return "it acted on no node";
+  if (!fault.times.empty() && fault.times.front() > first_publish)
+    return fmt::format(
+        "it acted on {}, but no version was on its way then, so the commit rate cannot show its effect. "
+        "Let it last longer, or give it optional = true",
+        shown_count(fault.eligible, "node"));
   return fmt::format("it acted on {}, but no version was on its way then; the first is published at {}",
                      shown_count(fault.eligible, "node"), format_duration(first_publish));
 }

@@ -183,6 +183,7 @@ Answer set_option(Call& call, File& file) {
 /// The options that tell the state of the socket, or that are not 0 at first.
 std::optional<int> number_of_option(File& file, Option option) {
   constexpr int kSegment = 1'460;
+  constexpr int kBufferBeforeConnect = 16'384;
   net::Socket& socket = *file.socket;
   const bool is_tcp = socket.protocol() == net::Protocol::tcp;
   const net::Tcp::Options& tcp = socket.options().tcp;
@@ -192,6 +193,8 @@ std::optional<int> number_of_option(File& file, Option option) {
   if (level == SOL_SOCKET && name == SO_DOMAIN) return socket.is_v6() ? AF_INET6 : AF_INET;
   if (level == SOL_SOCKET && name == SO_PROTOCOL) return is_tcp ? IPPROTO_TCP : IPPROTO_UDP;
   if (level == SOL_SOCKET && name == SO_ACCEPTCONN) return socket.is_listening() ? 1 : 0;
+  if (is_tcp && option == Option{SOL_SOCKET, SO_SNDBUF} && !file.options.contains(option))
+    return socket.tcp() == nullptr ? kBufferBeforeConnect : static_cast<int>(socket.tcp()->send_buffer());
   if (level == SOL_SOCKET && (name == SO_RCVBUF || name == SO_SNDBUF)) return buffer_of(file, name);
   if (level == SOL_TCP && name == TCP_KEEPIDLE) return static_cast<int>(tcp.idle / kSecond);
   if (level == SOL_TCP && name == TCP_KEEPINTVL) return static_cast<int>(tcp.interval / kSecond);
