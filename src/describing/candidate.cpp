@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/errors.hpp"
+#include "base/unicode.hpp"
 #include "describing/probes.hpp"
 #include "scenario/bound.hpp"
 #include "scenario/groups.hpp"
@@ -85,6 +87,9 @@ Candidate probed(runner::Runner& runner, const Table& tree, const scenario::Scen
   for (const auto& [node, access] : accesses)
     if (Table asks = requests_for(usual, access);
         asks.find("members") != nullptr || asks.find("write") != nullptr) {
+      if (!access.refusal.empty())
+        throw CannotRun(printable(name_of_service(read, node)) + ": " + access.refusal);
+      server.caveats.insert(access.caveats.begin(), access.caveats.end());
       server.quiet = std::max(server.quiet, take_quiet(server.shipped, asks));
       server.has_refused_checks |= !access.refused.empty();
       server.asks[node] = std::move(asks);

@@ -3,6 +3,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,7 @@ struct Candidate {
   bool is_as_shipped = true;  ///< All nodes answer on the usual port, and without credentials.
   bool has_refused_checks = false;
   std::optional<Duration> quiet = {};  ///< Its timeouts need so long a recovery period.
+  std::set<std::string> caveats = {};
 };
 
 /// Probes these nodes. Throws CannotRun.

@@ -172,7 +172,7 @@ void add_what_a_run_shows(runner::Runner& runner, Completion& done, const scenar
   const Recognized known = recognize(runner, done, read, {services, is_silent(services), has_program});
   if (known == Recognized::without_checks)
     notices.emplace_back(
-        R"(The containers run a known server, but its usual requests do not work. If they need a password, give it in "login" or "headers" of a description)");
+        R"(The containers run a known server, but fewer than two of them answer its requests for a cluster. If they need a password, give it in "login" or "headers" of a description)");
   if (known != Recognized::with_checks && is_silent(services)) refuse_silence(read);
   if (known != Recognized::nothing) return;
   notices.push_back(

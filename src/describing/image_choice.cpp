@@ -39,6 +39,12 @@ Builds build_all(const scenario::Scenario& read) {
   using Named = std::pair<scenario::ImageBuild, std::vector<std::string>>;
   std::vector<Named> all;
   Builds builds;
+  const auto add = [&all](const scenario::ImageBuild& build, const std::string& name) {
+    auto same = std::ranges::find_if(
+        all, [&](const Named& each) { return images::is_same_build(each.first, build); });
+    if (same == all.end()) same = all.insert(same, {build, {}});
+    if (std::ranges::count(same->second, name) == 0) same->second.push_back(name);
+  };
   for (const NodeId node : nodes_with_images(read)) {
     const scenario::Container own = wanted_container(read, node);
     if (!own.build || images::has_pin(own.image)) continue;
@@ -46,9 +52,8 @@ Builds build_all(const scenario::Scenario& read) {
       builds.why_not[own.image] = "its name is that of a file";
       continue;
     }
-    auto same = std::ranges::find(all, *own.build, &Named::first);
-    if (same == all.end()) same = all.insert(same, {*own.build, {}});
-    if (std::ranges::count(same->second, own.image) == 0) same->second.push_back(own.image);
+    for (const scenario::ImageBuild& base : own.build->bases) add(base, base.name);
+    add(*own.build, own.image);
   }
   for (const auto& [build, names] : all) {
     const std::string why =

@@ -106,7 +106,13 @@ Access access_shown_by(const measure::Programs::Service& service, std::vector<Ta
     if (const scenario::Member* const keys = probes[i].find("for")) {
       for (const scenario::Node& key : *keys->node.as<scenario::Array>())
         if (port == service.tcp.end()) access.refused.insert(key.as<scenario::Text>()->text);
-    } else if (port != service.tcp.end()) {
+    } else if (port == service.tcp.end()) {
+      continue;
+    } else if (const scenario::Text* const caveat = probes[i].find_text("caveat")) {
+      access.caveats.insert(caveat->text);
+    } else if (const scenario::Text* const refusal = probes[i].find_text("refusal")) {
+      access.refusal = refusal->text;
+    } else {
       access.ports[usual_port_of(probes[i])] = *port;
       if (const scenario::Text* const set = probes[i].find_text("selects"))
         access.selected_by.insert(set->text);

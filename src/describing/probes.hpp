@@ -5,6 +5,8 @@
 // [[probe]]        `request` must succeed on the port that stands for the usual `port`. Else the node gets no
 //                  request to that port, or with `for`, none of those keys. `value` names what its pattern
 //                  finds. `selects` names the nodes on which it succeeds, for `needs_all` and its like.
+//                  A probe with `caveat` or `refusal` looks for a bad setting. If it succeeds, that sentence
+//                  becomes a warning or an error.
 // [[credentials]]  `find` has a pattern for each value, such as a password. The other keys belong to [nodes].
 //
 // It may also have these keys:
@@ -35,6 +37,8 @@ struct Access {
   scenario::Table keys = {};               ///< It needs these keys of [nodes], such as "login" and "values".
   std::set<std::string> selected_by = {};  ///< See `selects`.
   bool needs_credentials = false;
+  std::set<std::string> caveats = {};
+  std::string refusal = {};
 };
 
 /// Probes these nodes, in one short run for each guess of the credentials. Throws CannotRun.

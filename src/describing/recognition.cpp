@@ -34,15 +34,9 @@ class Recognition {
 
   /// Returns false, and adds nothing, if neither members nor data can be checked.
   bool add() {
-    for (NodeId node = 0; node < read_.cluster.nodes; ++node) {
-      Table& service = table_of_node(tree_, read_, node);
-      if (!server_.asks.contains(node))
-        service.set("member", false);
-      else if (const Member* const port = server_.asks.at(node).find("port");
-               port != nullptr && scenario::server_of(read_.programs, node).port == 0)
-        service.put(*port);
-    }
-    tree_ = with(tree_, {"values", "files", "absent", "login", "headers"});
+    for (NodeId node = 0; node < read_.cluster.nodes; ++node)
+      if (!server_.asks.contains(node)) table_of_node(tree_, read_, node).set("member", false);
+    add_access();
     if (first_.is_silent) form_cluster();
     if (const Keys all = {"members", "identity", "write", "read", "agree", "invariants"};
         trouble_with(all).why.empty())
@@ -55,8 +49,7 @@ class Recognition {
     if (const scenario::Text* const caveat = server_.shipped.find_text("caveat");
         caveat != nullptr && has("write"))
       done_.caveats.push_back(caveat->text);
-    if (server_.quiet)
-      tree_.table_at("clients").set_missing("quiet", scenario::Text{format_duration(*server_.quiet), {}});
+
     if (has("write") && !loses_without_faults_) add_expectations();
     done_.notices.push_back(
         fmt::format("The containers run {}, so Hearsay uses the requests for that server: {}",
@@ -64,14 +57,39 @@ class Recognition {
     if (!server_.has_refused_checks && is_everywhere("invariants") && is_everywhere("members") &&
         has("members"))
       add_operations();
+    finish();
+    return true;
+  }
+
+  /// A scenario has one list of members, and one kind of writes. A second cluster gets only its invariants.
+  void add_invariants() {
+    add_access();
+    take_if_it_judges({"invariants"});
+    if (!has("invariants")) return;
+    done_.notices.push_back(
+        fmt::format("Other containers run {}, so Hearsay checks its invariants there", server_.program));
+    finish();
+  }
+
+ private:
+  void add_access() {
+    for (const auto& [node, asks] : server_.asks)
+      if (const Member* const port = asks.find("port");
+          port != nullptr && scenario::server_of(read_.programs, node).port == 0)
+        table_of_node(tree_, read_, node).put(*port);
+    tree_ = with(tree_, {"values", "files", "absent", "login", "headers"});
+  }
+
+  void finish() {
+    if (server_.quiet)
+      tree_.table_at("clients").set_missing("quiet", scenario::Text{format_duration(*server_.quiet), {}});
     scenario::conceal_secrets(tree_);
     for (const auto& [node, asks] : server_.asks)
       refer_to_mounted_passwords(tree_, read_, server_.shipped, node);
     done_.tree = std::move(tree_);
-    return true;
+    done_.caveats.insert(done_.caveats.end(), server_.caveats.begin(), server_.caveats.end());
   }
 
- private:
   bool has(const char* key) const { return std::ranges::count(taken_, key) > 0; }
   std::ptrdiff_t nodes_with(std::string_view key) const {
     return std::ranges::count_if(server_.asks,
@@ -88,7 +106,8 @@ class Recognition {
       if (server_.shipped.table_at("nodes").find(key) != nullptr && !is_everywhere(key))
         done_.notices.push_back(fmt::format(
             "The usual {} of {} is left out on {} of {} nodes: its port is closed, it needs a password, or "
-            "their configuration does not allow it",
+            "their configuration does not allow it. A password from \"secrets\" needs \"login\" or "
+            "\"headers\" in a description",
             quote(key), server_.program, std::ssize(server_.asks) - nodes_with(key), server_.asks.size()));
   }
 
@@ -146,6 +165,9 @@ class Recognition {
       has_formed_ =
           trouble_with({}).has_run() || (!has_job() && form_cluster() && trouble_with({}).has_run());
       if (!has_formed_) {
+        if (has_job() && !has_setup_ && nodes_with("setup") > 0)
+          done_.notices.emplace_back(
+              "Hearsay does not join the servers, since the file has a job that may be meant to do that");
         done_.caveats.emplace_back(
             "The cluster did not form within 2m, so Hearsay asks only for its members. If a service belongs "
             "to another cluster, give it member = false in a description");
@@ -267,6 +289,16 @@ void name_unchecked_services(const Candidate& server, const scenario::Scenario& 
         fmt::join(names, ", "), server.program));
 }
 
+void check_other_clusters(const std::vector<NodeId>& members, runner::Runner& runner, Completion& done,
+                          const scenario::Scenario& read, const FirstRun& first) {
+  for (const std::vector<NodeId>& nodes : nodes_of_known_programs(read, first.services))
+    if (nodes != members && talk_to_each_other(nodes, first.services))
+      for (const KnownServer* known : servers_behind(first.services[nodes.front()].program))
+        if (Candidate server = probed(runner, done.tree, read, *known, nodes, first.services);
+            server.asks.size() > 1)
+          Recognition(runner, done, read, first, std::move(server)).add_invariants();
+}
+
 }  // namespace
 
 Recognized recognize(runner::Runner& runner, Completion& done, const scenario::Scenario& read,
@@ -288,9 +320,14 @@ Recognized recognize(runner::Runner& runner, Completion& done, const scenario::S
           table_of_node(done.tree, read, node)
               .table_at("container")
               .set_missing("cluster", scenario::Text{first.services[node].program, {}});
+      check_other_clusters(nodes, runner, done, read, first);
       name_unchecked_services(server, read, first.services, done);
       return Recognized::with_checks;
     }
+    if (!talk_to_each_other(nodes, first.services))
+      marked.caveats.push_back(
+          fmt::format("The containers that run {} never talk to each other, so they form no cluster",
+                      first.services[nodes.front()].program));
     if (are_idle)
       for (const NodeId node : nodes) table_of_node(done.tree, read, node).set("member", false);
     else if (!unchecked)

@@ -72,6 +72,10 @@ bool has_fixed_addresses(const Programs& programs) {
   });
 }
 
+bool has_spare_addresses(const Programs& programs, NodeId nodes) {
+  return !has_fixed_addresses(programs) && (!programs.subnet || programs.subnet->capacity() >= 2 * nodes);
+}
+
 const Values& values_of(const Programs& programs, NodeId node) {
   const Group* const group = group_of(programs, node);
   return group != nullptr ? group->values : programs.values;

@@ -44,6 +44,9 @@ std::string nodes_in_words(const Programs& programs, const std::set<NodeId>& nod
 /// Whether no node can get a new address: they share one, or one of them has a fixed one.
 bool has_fixed_addresses(const Programs& programs);
 
+/// Whether each of so many nodes can restart at a new address.
+bool has_spare_addresses(const Programs& programs, NodeId nodes);
+
 const Values& values_of(const Programs& programs, NodeId node);
 
 /// The name of the node's machine: "n0", unless the description has "hostname".

@@ -102,7 +102,13 @@ void apply(const std::string& setting, Table& tree, std::vector<Problem>& proble
     if (path.front() == "loss")
       throw Misplaced{"loss has its own option; write --loss, and then what follows the ="};
     if (path.front() == "extends") throw Misplaced{"\"extends\" cannot be set"};
-    place_of(tree, path, where).put({std::string(path.back()), where, *std::move(value)});
+    Table& table = place_of(tree, path, where);
+    // A pointer takes the place of the filter that a request has in its file.
+    if (const Member* const filter = table.find("jq"); filter != nullptr && !is_setting(filter->where) &&
+                                                       path.size() == 3 && path.back() == "json" &&
+                                                       !is_merged_by_key(path[1]))
+      table.erase("jq");
+    table.put({std::string(path.back()), where, *std::move(value)});
   } catch (const Misplaced& misplaced) {
     problems.push_back({where, misplaced.why});
   }

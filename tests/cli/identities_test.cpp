@@ -80,7 +80,8 @@ TEST_F(Identities, AGroupNamedLifeInOnlyOnePatternIsAnOrdinaryGroup) {
 TEST_F(Identities, AnOwnPatternOrFilterForTheMembersOfNatsSeesTheRawAnswer) {
   HEARSAY_NEEDS("nats-server");
   for (const char* const own :
-       {R"~(nodes.members.match='"ip": ?"([^"]+)"')~", "nodes.members.jq='.routes[]?.ip'"}) {
+       {R"~(nodes.members.match='"ip": ?"([^"]+)"')~", "nodes.members.jq='.routes[]?.ip'",
+        "nodes.members.json=/routes", "nodes.members.match='^([0-9.]+)$'"}) {
     const Ended ended = hearsay({"run", "nats", "--repeat", "1", "--set", "cluster.nodes=3", "--set", own});
     EXPECT_EQ(ended.exit_code, 0) << own << ended.err;
   }

@@ -94,6 +94,24 @@ esac
   EXPECT_THAT(text_of(folder_.path("calls")), Not(HasSubstr("save")));
 }
 
+TEST_F(Images, EqualBuildsRunOnce_HoweverTheyAreSpelled) {
+  folder_.write("compose.yaml", R"(name: shop
+services:
+  app: { build: { context: ., additional_contexts: { base: "service:base" }, tags: ["mine:2"] } }
+  base: { build: . }
+  twin: { build: { context: ./, dockerfile: Dockerfile } }
+)");
+  folder_.write("Dockerfile", "");
+  std::filesystem::permissions(
+      folder_.write("docker", "#!/bin/sh\ntest $1 != build || echo \"$*\" >>calls\n"),
+      std::filesystem::perms::owner_all);
+  run("compose.yaml");
+  EXPECT_THAT(
+      text_of(folder_.path("calls")),
+      ::testing::MatchesRegex(
+          "build --tag shop-base --tag shop-twin [^\n]*\nbuild --tag shop-app [^\n]* --tag=mine:2 [^\n]*\n"));
+}
+
 TEST_F(Images, AContainerFindsNoVolumeBelowTmp_AndADamagedCacheHeals) {
   make_image();
   write_compose("echo found $(find /tmp /data -name kept).");

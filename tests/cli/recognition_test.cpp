@@ -42,10 +42,12 @@ class Recognition : public ::testing::Test {
       for (NodeId node = 0; node < run.cluster.nodes; ++node) {
         auto& service = outcome.programs->traffic.services.emplace_back(
             measure::Programs::Service{.senders = senders_.at(node),
-                                       .program = node < servers_ ? program : "web",
+                                       .program = node < servers_ ? program : other_program_,
                                        .tcp = ports_.at(node)});
         for (const auto& [name, ask] : scenario::server_of(run.programs, node).invariants)
-          if (answers_(run, node, ask)) service.answers[name] = "master0:name=shop,status=ok";
+          if (ask.text.starts_with("CONFIG GET") ? ask.text.starts_with("CONFIG GET " + bad_setting_)
+                                                 : answers_(run, node, ask))
+            service.answers[name] = "master0:name=shop,status=ok";
       }
       judge_(*run.programs.server, outcome);
       return outcome;
@@ -62,6 +64,8 @@ class Recognition : public ::testing::Test {
 
   std::string keys_ = "command: serve";
   std::string networks_;
+  std::string bad_setting_ = "none";
+  std::string other_program_ = "web";
   NodeId servers_ = 3;
   std::vector<std::set<NodeId>> senders_ = {{1}, {0}, {0}, {0}};
   std::vector<std::set<std::uint16_t>> ports_ = {{6379}, {6379}, {6379}, {80}};
@@ -157,7 +161,7 @@ TEST_F(Recognition, AServerThatAnswersNothingIsNoPass_AndAnUnknownOneGetsACaveat
   EXPECT_EQ(verdict_of(known), verdict::Verdict::inconclusive);
   const Scenario unknown = completed("mine");
   EXPECT_TRUE(verdict::judge(unknown, questions::outcome_with(unknown)).reasons.empty());
-  EXPECT_EQ(verdict::caveats_of(unknown).size(), 1U);
+  EXPECT_EQ(verdict::caveats_of(unknown, {}).size(), 1U);
 }
 
 TEST_F(Recognition, OwnServicesThatGossipGetFaultsBesideAKnownServer) {
@@ -233,6 +237,33 @@ TEST_F(Recognition, TakesTheDateAndTheSubnetOfTheProject_ButNotForATestOfRelease
   const Scenario old = completed("mine", "run.exact_seed = 1");
   EXPECT_FALSE(old.programs.date);
   EXPECT_EQ(old.programs.subnet->first + old.programs.subnet->skipped, 0xAC120000);
+}
+
+TEST_F(Recognition, ASmallSubnetCounts_ButHasNoNewAddresses) {
+  networks_ = "networks: { default: { ipam: { config: [{ subnet: 10.0.0.0/29 }] } } }";
+  const Scenario it = completed("mine");
+  EXPECT_EQ(it.programs.subnet->first + it.programs.subnet->skipped, 0x0A000001U);
+  EXPECT_FALSE(scenario::has_spare_addresses(it.programs, it.cluster.nodes));
+}
+
+TEST_F(Recognition, NamesASettingThatLocksClientsOut) {
+  bad_setting_ = "cluster-announce";
+  completed("redis-server");
+  EXPECT_THAT(done_.caveats, ::testing::Contains(HasSubstr("Redis announces localhost")));
+  EXPECT_EQ(done_.refusal, "");
+  bad_setting_ = "protected-mode";
+  completed("redis-server");
+  EXPECT_THAT(done_.refusal, HasSubstr("a: Redis runs in protected mode"));
+}
+
+TEST_F(Recognition, ASecondKnownServerGetsItsInvariants) {
+  networks_ = "  web2: { image: it }";
+  other_program_ = "consul";
+  senders_ = {{1}, {0}, {0}, {4}, {3}};
+  ports_ = {{6379}, {6379}, {6379}, {8500}, {8500}};
+  const Scenario it = completed("redis-server");
+  EXPECT_TRUE(on(it, 0).members && on(it, 4).invariants.contains("leader"));
+  EXPECT_FALSE(on(it, 4).is_member);
 }
 
 TEST_F(Recognition, ADraftHasNoGuessThatFailed) {

@@ -28,8 +28,9 @@ std::string why_waived(const scenario::Ask& invariant, NodeId node, const scenar
   const auto is_lost = [&lives](NodeId each) {
     return lives.of(each).has_lost_its_place || (lives.of(each).has_gone_down && !lives.runs(each));
   };
-  if (invariant.needs_all && count(*invariant.needs_all, was_down) > 0)
-    return "a node that it needs has been down";
+  for (NodeId each = 0; invariant.needs_all && each < history.nodes(); ++each)
+    if (scenario::selects(*invariant.needs_all, each) && was_down(each))
+      return "it needs " + scenario::nodes_in_words(scenario.programs, {each}) + ", which has been down";
   if (invariant.needs_any && count(*invariant.needs_any, std::not_fn(was_down)) == 0)
     return "each node that could take over has been down";
   if (invariant.needs_quorum &&

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <tuple>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
@@ -72,13 +73,13 @@ void build_with(const std::string& engine, const std::vector<std::string>& names
 
 }  // namespace
 
-std::string build_image(const std::vector<std::string>& names, const scenario::ImageBuild& whole) {
-  for (const scenario::ImageBuild& base : whole.bases)
+std::string build_image(const std::vector<std::string>& names, const scenario::ImageBuild& build) {
+  for (const scenario::ImageBuild& base : build.bases)
     if (std::string why = build_image({base.name}, base); !why.empty()) return why;
-  const scenario::ImageBuild build = {whole.context, whole.dockerfile, whole.text, whole.options};
   static std::map<std::string, scenario::ImageBuild> built;
-  if (std::ranges::all_of(
-          names, [&](const std::string& name) { return built.contains(name) && built.at(name) == build; }))
+  if (std::ranges::all_of(names, [&](const std::string& name) {
+        return built.contains(name) && is_same_build(built.at(name), build);
+      }))
     return "";
   const fs::path needed = build.text ? fs::path(build.context) : dockerfile_of(build);
   if (std::error_code error; !scenario::ImageBuild::is_remote(build.context) && !fs::exists(needed, error))
@@ -93,6 +94,14 @@ std::string build_image(const std::vector<std::string>& names, const scenario::I
       return "";
     }
   return "neither Docker nor Podman answers";
+}
+
+bool is_same_build(const scenario::ImageBuild& one, const scenario::ImageBuild& other) {
+  const auto inputs_of = [](const scenario::ImageBuild& build) {
+    return std::tuple((fs::path(build.context) / "").lexically_normal(),
+                      dockerfile_of(build).lexically_normal(), build.text, build.options);
+  };
+  return inputs_of(one) == inputs_of(other);
 }
 
 }  // namespace hearsay::images

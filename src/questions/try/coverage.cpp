@@ -150,8 +150,10 @@ void want_features_of(const Subject& subject, const std::set<Build>& builds, boo
     add(search::lost_group(subject.file.programs, subject.file.cluster.nodes, {node}).has_value(),
         fmt::format("node {} dies for good", node),
         R"(a second node in its group, which others name in "after")");
-  add(has_machines && scenario::has_fixed_addresses(subject.file.programs), "a new address",
-      scenario::has_one_host(subject.file) ? R"(no "one_host")" : "no fixed addresses");
+  add(has_machines && !scenario::has_spare_addresses(subject.file.programs, subject.file.cluster.nodes),
+      "a new address",
+      scenario::has_one_host(subject.file) ? R"(no "one_host")"
+                                           : "no fixed addresses, and room in the subnet");
   add(searches, kMarathon, kMoreRuns);
   if (searches) want_choices_of(subject, recorder);
   want_bounds_of(subject, recorder);

@@ -76,6 +76,8 @@ Table own_build_of(const Yaml& build, const Project& project, std::set<std::stri
       }
     } else if (entry.key == "secrets") {
       for (const Yaml& each : list_of(entry)) add("secret", secret_option(each, project));
+    } else if (entry.key == "tags") {
+      for (const Yaml& each : list_of(entry)) add("tag", text_of(each));
     } else if (entry.key == "ssh") {
       for (const Yaml& each : entries_of(entry)) add("ssh", each ? each.key + '=' + each.text : each.key);
     } else {

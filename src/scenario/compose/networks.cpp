@@ -52,8 +52,8 @@ std::set<std::string> domains_of(const Yaml& service, const Project& project) {
   return all;
 }
 
-/// The first fixed address decides, or else the first network with a subnet. That must have room for a new
-/// address of each node.
+/// The first fixed address decides, or else the first network with a subnet. That must have room for the
+/// gateway and all nodes.
 Table subnet_of(const std::vector<const Yaml*>& services, NodeId nodes, const Project& project,
                 std::set<std::string>& ignored) {
   for (const Yaml* service : services)
@@ -66,8 +66,7 @@ Table subnet_of(const std::vector<const Yaml*>& services, NodeId nodes, const Pr
     for (const std::string& network : networks_of(*service)) {
       const Yaml pool = pool_of(network, project);
       const std::optional<Subnet> subnet = subnet_in(pool["subnet"].text);
-      if (subnet && subnet->capacity() - skipped_in(*subnet, pool, nodes) >= 2 * nodes)
-        return written_subnet(pool["subnet"].text, pool, nodes);
+      if (subnet && subnet->capacity() > nodes) return written_subnet(pool["subnet"].text, pool, nodes);
       if (pool) ignored.insert("the subnet " + pool["subnet"].text);
     }
   return written_subnet(kUsualSubnet, {}, nodes);

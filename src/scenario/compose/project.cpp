@@ -25,7 +25,9 @@ Project::Project(const std::string& text, const std::filesystem::path& path, Rea
     fail({path.string()},
          "is a manifest of Kubernetes. Hearsay reads compose files, and descriptions in TOML");
   if (root_["services"].is != Yaml::Is::map && !root_["include"])
-    fail({path.string()}, "is no compose file: it has no \"services\". Any other description must be TOML");
+    fail({path.string()},
+         "is no compose file: it has no \"services\". In a file of version 1, move the services below that "
+         "key. Any other description must be TOML");
   if (std::error_code error; std::filesystem::is_regular_file(folder_ / ".env", error))
     of_file_ = variables_in(read_(folder_ / ".env", {path.string()}), folder_ / ".env",
                             [this](const std::string& name) { return variable(name); });

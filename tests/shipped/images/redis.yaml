@@ -1,7 +1,7 @@
 services:
   redis:
     image: ./redis.tar
-    command: redis-server --port 7000 --cluster-enabled yes --protected-mode no --dir /data --cluster-node-timeout 5000
+    command: redis-server --port 7000 --cluster-enabled yes --protected-mode ${PROTECTED:-no} --dir /data --cluster-node-timeout 5000
     scale: 3
   # This job joins the nodes, but forgets their slots.
   create:
