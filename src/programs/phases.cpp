@@ -140,9 +140,7 @@ class Phases : private AfterTheRead {
   }
 
   std::string why_broken_off() {
-    return goes_on()                  ? ""
-           : world_.found().cut_short ? "\"budget\" in [clients] cut a run short"
-                                      : "the run did not come to its end";
+    return goes_on() ? "" : world_.found().cut_short ? measure::kCutShort : "the run did not come to its end";
   }
 
   /// Starts all nodes, and waits until the cluster has formed. Throws CannotRun if it does not, since the

@@ -99,6 +99,29 @@ TEST_F(ExcuseLimits, AWrongClockExcusesNoDeletedKeyThatAlsoComesBackWithoutIt) {
   EXPECT_EQ(with_a_return(true, with_a_return(false, {}).findings).count_of(kUndone), 1U);
 }
 
+TEST_F(ExcuseLimits, AWarningBlamesANewAddressOnlyIfItsControlRunShowsThat) {
+  using Cause = history::Excuse::Cause;
+  const auto with_a_return = [](std::optional<Cause> cause, const std::vector<measure::Finding>& without) {
+    scenario::Scenario scenario = changing("map");
+    if (cause) scenario.faults.emplace_back().effect = scenario::Effect::steps;
+    Written run(scenario);
+    run.true_cause = cause;
+    for (NodeId node = 0; cause && node < 5; ++node)
+      restart(run, {.at = kSecond, .node = node, .what = Change::What::killed, .moves = true});
+    const Slot value = run.write(2 * kSecond, 0, 1);
+    run.read_all(3 * kSecond, {value});
+    run.write(5 * kSecond, 1, 1, true);
+    run.read(6 * kSecond, 1, {});
+    run.read_all(9 * kSecond, {value});
+    run.conclude();
+    return run.finish("", without);
+  };
+  const std::vector<measure::Finding> undone = with_a_return({}, {}).findings;
+  EXPECT_EQ(with_a_return(Cause::wrong_clock, undone).count_of(kOutsiders), 0U);
+  EXPECT_EQ(with_a_return(Cause::wrong_clock, undone).count_of(kMisordered), 1U);
+  EXPECT_EQ(with_a_return(Cause::outsider, undone).count_of(kOutsiders), 1U);
+}
+
 TEST_F(ExcuseLimits, ALossOfPowerExcusesNoCrashThatAlsoComesAfterAKill) {
   const auto with_a_crash = [](const std::string& lost, const std::vector<measure::Finding>& without) {
     Written run(changing("versions"));

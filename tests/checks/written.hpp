@@ -88,9 +88,16 @@ class Written {
                            const std::vector<measure::Finding>& without = {}) {
     checks_.finish(why_broken_off);
     const ControlResult control = {.has_run = true, .findings = without};
+    const ControlResult clean = {.has_run = true};
     apply_excuses(
         scenario_, *memory, history_.excuses().all(),
-        [&](const auto&) -> const ControlResult& { return ++second_runs, control; }, found_);
+        [&](const auto& excuses) -> const ControlResult& {
+          ++second_runs;
+          return true_cause && std::ranges::count(excuses, *true_cause, &history::Excuse::cause) > 0
+                     ? clean
+                     : control;
+        },
+        found_);
     checks_.count();
     return found_;
   }
@@ -101,6 +108,7 @@ class Written {
   }
 
   int second_runs = 0;
+  std::optional<history::Excuse::Cause> true_cause;  ///< A run without it has no findings.
   std::shared_ptr<measure::Memory> memory = std::make_shared<measure::Memory>();
 
  private:

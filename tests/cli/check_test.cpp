@@ -314,6 +314,12 @@ TEST_F(Check, AnUpdateIsTheSameWhateverTheJobs) {
   EXPECT_EQ(text_of(baseline_), before);
 }
 
+TEST_F(Check, AnUndecidedExpectationIsLeftToRun) {
+  const std::string it = "cluster.nodes = 4\nexpect = [{ that = 'commit_rate >= 99.9%' }]";
+  update(it, "30");
+  EXPECT_THAT(check({"--markdown=-"}, it).out, HasSubstr("to decide that; check only compares"));
+}
+
 TEST_F(Check, NothingUnsoundBecomesABaseline) {
   const std::string never =
       std::string(kLossy) + "[[fault]]\nname = \"late\"\nkind = \"drop\"\nprobability = 1\nat = \"5s\"\n";

@@ -160,6 +160,46 @@ TEST_F(FoundFailures, FalsePositivesWithoutAFaultWarn) {
               Not(HasSubstr("without any fault")));
 }
 
+TEST_F(FoundFailures, FalsePositivesLongAfterAFaultWarn) {
+  const std::string it = pair("lease = 0 if 120 < now - start < 122 else 5", "run.length = '130s'");
+  EXPECT_THAT(command("run", it + fault("loss", "drop", "probability = '10%'\nfor = '9s'")).out,
+              HasSubstr("2 false positives came more than a minute after"));
+  EXPECT_THAT(command("run", it + fault("loss", "drop", "probability = '10%'") +
+                                 fault("nap", "pause", "nodes = 1\nfor = '1s'"))
+                  .out,
+              Not(HasSubstr("came more than")));
+}
+
+TEST_F(FoundFailures, ARelapseThatLastsSaysHowToMakeItFail) {
+  const std::string it =
+      pair("status = 'b' if back and not 60 < now - back < 110 else 'a b'", std::string(kCut) + kInvariants);
+  EXPECT_THAT(command("run", it, {"--json=-"}).out, HasSubstr("It was still broken at"));
+  EXPECT_EQ(command("run", it, {"--set=run.length=3m", "--set=clients.quiet=10s"}).exit_code, 1);
+}
+
+TEST_F(FoundFailures, AFaultThatALogLineStartsAfterTheWritesWarns) {
+  const std::string it =
+      pair("tcp in ready and print('has 1')",
+           "nodes.write = { send = '{version}' }\nnodes.read = { log = '^has (.+)' }\nclients.quiet = '9s'\n"
+           "fault = [{ kind = 'pause', nodes = 1, at = '9s', for = '9s' }, { name = 'late', kind = 'drop', "
+           "probability = 1, for = '2s', when.log = '^down' }]");
+  EXPECT_THAT(command("run", it, {"--json=-", "--repeat=1"}).out,
+              HasSubstr("The 10 default writes end at 10s"));
+}
+
+TEST_F(FoundFailures, AnErrorOfTheDefaultPatternNamesMatch) {
+  const std::string it =
+      pair("status = 'port 7000'",
+           "nodes.write = { send = '{version}' }\nnodes.read = { send = '?', every = '1s' }");
+  EXPECT_THAT(command("run", it).err, HasSubstr("add \"match\", a pattern"));
+}
+
+TEST_F(FoundFailures, TheSendBufferReadsAsOnLinux) {
+  const std::string it =
+      pair("due or print('BUG', *(each.getsockopt(SOL_SOCKET, SO_SNDBUF) for each in (tcp, udp)))");
+  EXPECT_THAT(command("run", it, {"--json=-"}).out, HasSubstr("BUG 16384 212992"));
+}
+
 TEST_F(FoundFailures, InitShowsACrash) {
   folder_.write(
       "falls.py",

@@ -72,7 +72,10 @@ TEST_F(HiddenByAPass, AFailureDuringTheLongUptimeCounts) {
 TEST_F(HiddenByAPass, ADetectorThatTrustsTheKernelWarns) {
   describe("probe = socket(); probe.settimeout(1); probe.connect(peer); heard = now");
   EXPECT_THAT(tried("frozen node"), HasSubstr("unnoticed-freeze"));
+  EXPECT_EQ(here({"keep", "hearsay-warnings/unnoticed-freeze.toml", "it.toml", "--to=kept.toml"}).exit_code,
+            0);
   describe("beat(now)");
+  EXPECT_EQ(here({"run", "kept.toml", "--repeat=2"}).exit_code, 0);
   EXPECT_THAT(tried("frozen node"), AllOf(HasSubstr("\"pass\""), Not(HasSubstr("unnoticed-freeze"))));
 }
 
@@ -85,6 +88,9 @@ TEST_F(HiddenByAPass, OnlyItsOwnBugFailsTheUnshrunkScenarioOfAKeptTest) {
   EXPECT_EQ(here({"run", "kept_unshrunk.toml"}).exit_code, 1);
   describe("gap > 25 and print('BUG of another kind'); beat(now)");
   EXPECT_EQ(here({"run", "kept_unshrunk.toml"}).exit_code, 0);
+  describe("gap > 25 and sys.exit(3); beat(now)");
+  EXPECT_THAT(here({"run", "kept_unshrunk.toml"}).out,
+              AllOf(HasSubstr("another crash has ended the run"), HasSubstr("verdict: inconclusive")));
 }
 
 TEST_F(HiddenByAPass, AKnownCrashInAllLongRunsIsNoPass) {

@@ -199,6 +199,18 @@ TEST_F(FixedTestResults, TheSearchVariesAKnobOfAGroup) {
   EXPECT_THAT(choices, ::testing::ElementsAre("large", "tiny"));
 }
 
+TEST_F(FixedTestResults, AMedianThatMissedTheDeadlineIsShown) {
+  describe("write = { stdin = '{version}' }\nread = { log = 'has (.+)' }");
+  plan_.only = {"calm"};
+  const Searched searched = tried_with([](const scenario::Scenario&, measure::Outcome& outcome) {
+    for (measure::VersionRecord& version : outcome.versions) {
+      version.end = measure::End::lost;
+      version.committed = kNever;
+    }
+  });
+  EXPECT_THAT(lines_of(searched, "calm").at(0).text, ::testing::HasSubstr("p50 over "));
+}
+
 TEST_F(FixedTestResults, WrongKeysAreNoPassThoughAClockExcusesThem) {
   plan_.only = {"partition"};
   const Searched searched = tried_with([](const scenario::Scenario& scenario, measure::Outcome& outcome) {

@@ -125,10 +125,23 @@ class Settled final : public Check {
   Tick watches_until() const override { return broken_at_ && settles() == 0 ? *broken_at_ + kToRelapse : 0; }
 
   void finish(measure::Programs& found) const override {
-    for (const auto& [name, finding] : relapses_) found.add(kWarning, finding);
+    for (const auto& [name, relapse] : relapses_) {
+      measure::Finding finding = relapse.first;
+      if (relapse.lasts_until > finding.at)
+        finding.text += fmt::format(
+            ". It was still broken at {}, when Hearsay stopped watching. If it stays so, a longer \"length\" "
+            "in [run] makes the run fail",
+            shown_time(relapse.lasts_until));
+      found.add(kWarning, std::move(finding));
+    }
   }
 
  private:
+  struct Relapse {
+    measure::Finding first;
+    Tick lasts_until = 0;  // kEver: the invariant has held again on that node.
+  };
+
   struct Last {
     std::optional<measure::Finding> broken = {};
     std::string why_not = {};  // it gave no answer
@@ -150,18 +163,22 @@ class Settled final : public Check {
   }
 
   void note_relapse(const history::Inquiry& inquiry, std::string_view name, const scenario::Ask& ask) {
+    if (const auto own = relapses_.find(name); own != relapses_.end() &&
+                                               own->second.first.node == inquiry.node &&
+                                               own->second.lasts_until != kEver && inquiry.holds)
+      own->second.lasts_until = *inquiry.holds ? kEver : inquiry.at;
     if (inquiry.holds != false || history_.phase().phase != history::Phase::end || settles() != 0) return;
     measure::Finding finding = finding_of(
         inquiry, ask, fmt::format("again at {}, after the cluster had recovered", shown_time(inquiry.at)));
     finding.flaw = {"relapses", "an invariant should keep holding once the cluster has recovered"};
     finding.old_mark.reset();
-    relapses_.try_emplace(name, std::move(finding));
+    relapses_.try_emplace(name, Relapse{std::move(finding)});
   }
 
   const scenario::Scenario& scenario_;
   const history::History& history_;
   std::optional<Tick> broken_at_;  // The last violation in the recovery period.
-  std::map<std::string_view, measure::Finding> relapses_;
+  std::map<std::string_view, Relapse> relapses_;
   std::map<std::pair<std::string_view, NodeId>, Last> last_;  // of each node's present life
 };
 

@@ -32,7 +32,7 @@ class NewWrites final : public Check {
   }
 
   void finish(measure::Programs& found) const override {
-    if (found.cut_short) return found.cannot_judge(kUndelivered, "\"budget\" in [clients] cut a run short");
+    if (found.cut_short) return found.cannot_judge(kUndelivered, measure::kCutShort);
     if (!scenario_.programs.server) return judge_versions(found);
     if (!arrivals_.wait()) return found.cannot_judge(kUndelivered, "clients did not wait for new writes");
     const Shortfall shortfall = shortfall_of(scenario_, arrivals_, calm_);

@@ -77,7 +77,7 @@ class Writes final : public Check {
     if (history_.phase().phase != history::Phase::after || errors_.empty() || found.cut_short ||
         context_.scenario.faults.empty()) {
       for (const std::string_view figure : {kStaysReadOnly, kFewerWriters})
-        found.cannot_judge(figure, found.cut_short ? "\"budget\" in [clients] cut a run short"
+        found.cannot_judge(figure, found.cut_short                    ? measure::kCutShort
                                    : context_.scenario.faults.empty() ? "the run has no faults"
                                                                       : "clients did not write again");
       return;

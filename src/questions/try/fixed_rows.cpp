@@ -88,7 +88,8 @@ std::optional<std::vector<Row>> FixedRows::begin() {
   seen.most_named.reset();
   seen.seeds.clear();
   std::vector<Row> rows = fixed_rows(seen, tester_.plan.seed);
-  const std::uint64_t budget = kWorkOfNode * rows.front().test.nodes;
+  const std::uint64_t budget =
+      std::max(kWorkOfNode * rows.front().test.nodes, subject_.file.clients.budget.value_or(0));
   rows.front().test.budget = budget;
   plan(rows);
   if (tester_.plan.only.empty()) want_entries_of(subject_, recorder_);
@@ -361,7 +362,7 @@ record::Test FixedRows::judge_held(const Confirmed& run) {
   if (result.found().has_fallen)
     return {TestEnd::untested, "not tested: a known crash left no cluster to check"};
   if (!result.bugs.empty()) {
-    tester_.note_pass(run);
+    note_survival(run.result, tester_.recorder.facts());
     return {TestEnd::flawed};
   }
   if (const std::string why = why_no_bound(row, result); !why.empty())
@@ -374,7 +375,8 @@ record::Test FixedRows::judge_held(const Confirmed& run) {
                                                : "no node noticed the fault: it hit no message"};
   }
 
-  if (is_late || result.loses_versions() || has_wrong_keys(result.found())) tester_.note_pass(run);
+  if (is_late || result.loses_versions() || has_wrong_keys(result.found()))
+    note_survival(run.result, tester_.recorder.facts());
   if (has_wrong_keys(result.found()) && !result.loses_versions()) return {TestEnd::flawed};
   const std::string text = (is_late ? how_it_held_late(run) : what_held(row, result)) + row.remark;
   if (result.loses_versions()) {

@@ -131,7 +131,7 @@ std::string in_brief(const Row& row, const TestResult& result,
   for (const checks::Figure* figure : checks::figures())
     if (const std::optional<measure::Tally> tally = found.tally_of(figure->name); tally && tally->sum > 0)
       parts.push_back(of_figure(*figure, row, found));
-  if (goes_unnoticed(row, result)) parts.emplace_back("no failure detected");
+  if (goes_unnoticed(row, result)) parts.emplace_back("no node noticed the fault");
   if (!result.outcome.versions.empty() && (row.test.is_durable || result.has_judged_versions()))
     parts.push_back(of_versions(row, result.outcome));
   std::string text;

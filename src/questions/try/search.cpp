@@ -163,7 +163,7 @@ void Search::note(const Confirmed& run) {
   const bool has_failed = tester_.note_bugs(run);
   if (!has_failed && !result.fails() && result.has_judged_a_cluster()) {
     facts.reach = reach_of(run);
-    tester_.note_pass(run);
+    note_survival(run.result, tester_.recorder.facts());
     tester_.warn(run);
   } else if (!has_failed) {
     facts.unjudged =

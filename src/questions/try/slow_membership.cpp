@@ -11,6 +11,15 @@
 #include "programs/checks/kinds.hpp"
 
 namespace hearsay::questions {
+namespace {
+
+/// With a bound, the saved scenario shows the bug, and `keep` can guard it.
+Confirmed with_bound(Confirmed run, const std::string& that) {
+  run.row.test.expectations = {scenario::expectation_that(that, {}, {}, checks::figures())};
+  return run;
+}
+
+}  // namespace
 
 void SlowMembership::plan(const std::vector<Row>& rows) {
   if (const auto row = std::ranges::find(rows, kDeadMachine, &Row::name);
@@ -42,10 +51,11 @@ void SlowMembership::compare_with_dead_machine(const Confirmed& frozen) {
   if (unnoticed < kUsualDetection) return;
   if (dead_machine_)
     if (const std::optional<Confirmed> run = run_test(*dead_machine_)) note_dead_machine(*run);
-  if (detection_ && unnoticed >= 3 * *detection_)
-    tester_.warn("unnoticed-freeze", frozen,
-                 fmt::format("no node noticed a frozen node for {}, but all detect a dead machine in {}",
-                             rounded_duration(unnoticed), rounded_duration(*detection_)));
+  if (!detection_ || unnoticed < 3 * *detection_) return;
+  const Duration bound = std::max(kUsualDetection, 3 * *detection_) / kSecond * kSecond;
+  tester_.warn("unnoticed-freeze", with_bound(frozen, "unnoticed_pause < " + format_duration(bound)),
+               fmt::format("no node noticed a frozen node for {}, but all detect a dead machine in {}",
+                           rounded_duration(unnoticed), rounded_duration(*detection_)));
 }
 
 /// A counter that restarts at zero needs the old uptime to catch up. A detector that is slower than that
@@ -71,12 +81,10 @@ void SlowMembership::try_longer_uptime(Confirmed& restart) {
     restart = *std::move(run);
     return;
   }
-  // With this bound, the saved scenario shows the bug, and `keep` can guard it.
-  run->row.test.expectations = {
-      scenario::expectation_that("merge <= " + format_duration(longer / 2), {}, {}, checks::figures())};
+
   if (const Duration second = run->result.longest(checks::kMerge).value_or(0);
       second >= std::max(longer / 2, 4 * first))
-    tester_.warn("slow-rejoin", *run,
+    tester_.warn("slow-rejoin", with_bound(*std::move(run), "merge <= " + format_duration(longer / 2)),
                  fmt::format("the longer a node was up, the longer it counts as dead after a restart: {} "
                              "after an uptime of {}, and {} after {}. Does a counter start at zero again?",
                              rounded_duration(first), rounded_duration(uptime), rounded_duration(second),

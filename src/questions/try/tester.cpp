@@ -46,8 +46,10 @@ std::uint64_t Tester::budget_by_time(const Row& row) const {
   const Duration rounds =
       1 + std::ranges::count(row.test.steps, scenario::Effect::settles, &search::Step::effect);
   const Duration time = row.busy_until() + kUsualDeadline + rounds * row.quiet();
-  return kWorkToStart + 10 * work_of_second * static_cast<std::uint64_t>(time / kSecond) +
-         row.test.versions * row.test.nodes * kWorkOfWrite;
+  const std::uint64_t usual = kWorkToStart +
+                              10 * work_of_second * static_cast<std::uint64_t>(time / kSecond) +
+                              row.test.versions * row.test.nodes * kWorkOfWrite;
+  return std::max(usual, subject.file.clients.budget.value_or(0));
 }
 
 void Tester::warn(const std::string& signature, const Confirmed& run, const std::string& text,
@@ -72,8 +74,6 @@ void Tester::warn(const Confirmed& run) {
   for (const measure::Finding& warning : run.result.found().findings_of(checks::kWarning))
     warn(checks::signature_of(warning), run, lead_of(run.row) + warning.text);
 }
-
-void Tester::note_pass(const Confirmed& run) { note_survival(run.result, recorder.facts()); }
 
 void Tester::note_rare_lines(const Row& row, const TestResult& result) {
   if (!row.is_early || row.test.steps.size() != 1) return;

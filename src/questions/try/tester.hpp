@@ -55,8 +55,6 @@ struct Tester {
   /// Notes the warnings of a run.
   void warn(const Confirmed& run);
 
-  void note_pass(const Confirmed& run);
-
   /// Notes the lines that a row with one fault has logged, and the run without faults has not.
   void note_rare_lines(const Row& row, const TestResult& result);
 

@@ -93,6 +93,8 @@ Notes notes_of_check(const Check& check) {
   add_changes(check.changes, "before", check.show, notes);
   for (const std::string& reason : check.reasons) notes.push_back({Level::inconclusive, reason});
   for (Note& note : notes_of_compared(check.result)) {
+    if (note.has_case && note.level == Level::not_checked && !note.topic.empty())
+      note.text += ". Use `hearsay run` to decide that; check only compares";
     if (std::exchange(note.has_case, false) && note.level == Level::failure) note.level = Level::warning;
     if (note.level != Level::inconclusive) notes.push_back(std::move(note));  // The check has these reasons.
   }

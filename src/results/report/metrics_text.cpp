@@ -38,6 +38,7 @@ std::uint64_t unchecked_writes(const Outcome& outcome, const Summary& summary) {
 }
 
 std::string versions(const Outcome& outcome, const Summary& summary) {
+  if (summary.published == 0 && outcome.programs && outcome.programs->cut_short) return "not checked";
   const std::uint64_t unchecked = unchecked_writes(outcome, summary);
   std::string text = outcome.programs
                          ? fmt::format("{} acknowledged: {} reached all nodes in time, {} did not",

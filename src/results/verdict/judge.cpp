@@ -118,6 +118,8 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
   // A scenario that was never shrunk has faults that its bug does not need.
   if (std::ranges::none_of(scenario.expectations, &Expectation::others_warn))
     add_faults_without_hit(scenario, outcome, judgement);
+  else if (worst(judgement) == Verdict::pass && is_ended_by_crashes(scenario, outcome))
+    judgement.reasons.emplace_back("another crash has ended the run, so it may hide the bug of this test");
   judgement.bugs = faults_off_their_chance(outcome);
   judgement.verdict = worst(judgement);
   return judgement;

@@ -285,7 +285,7 @@ std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenari
 }
 
 std::string why_no_version(const Outcome& outcome) {
-  if (outcome.programs && outcome.programs->cut_short) return "\"budget\" in [clients] cut a run short";
+  if (outcome.programs && outcome.programs->cut_short) return measure::kCutShort;
   if (outcome.programs && std::ranges::any_of(outcome.programs->findings, [](const measure::Finding& each) {
         return each.flaw.kind == checks::kUnseen.kind;
       }))

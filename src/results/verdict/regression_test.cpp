@@ -52,4 +52,9 @@ bool accept_known_failures(const scenario::Scenario& scenario, const measure::Ou
   return false;
 }
 
+bool is_ended_by_crashes(scenario::Scenario scenario, const measure::Outcome& outcome) {
+  for (scenario::Expectation& each : scenario.expectations) each.severity = scenario::Severity::fail;
+  return checks::judge(scenario, outcome).fell_at != kNever;
+}
+
 }  // namespace hearsay::verdict

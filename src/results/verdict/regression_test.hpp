@@ -11,4 +11,7 @@ namespace hearsay::verdict {
 bool accept_known_failures(const scenario::Scenario& scenario, const measure::Outcome& outcome,
                            Judgement& judgement);
 
+/// Whether crashes have left too few nodes for the cluster to go on, also if they only warn.
+bool is_ended_by_crashes(scenario::Scenario scenario, const measure::Outcome& outcome);
+
 }  // namespace hearsay::verdict
