@@ -1,5 +1,6 @@
 // A gate in CI: rare and large regressions, regression tests, and folders of them.
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
