@@ -152,6 +152,21 @@ TEST_F(FoundFailures, AnInvariantMustHoldOnlyWithTheNodesThatItNeeds) {
   EXPECT_EQ(exit_with("any = { count = 1 }"), 64);
 }
 
+TEST_F(FoundFailures, AnInvariantWaitsForANeededNodeThatJoinsLate) {
+  const auto exit_with = [this](const std::string& voters) {
+    return command(
+               "run",
+               pair("status = 'a' if was else '-'",
+                    "clients.quiet = '20s'\nnodes.invariants.a = { send = '?', match = 'a', needs_quorum = " +
+                        voters + " }") +
+                   fault("round", "settle", "at = '1s'") +
+                   fault("late", "join", "nodes = 1\nat = '2s'\npeers = 'all'"))
+        .exit_code;
+  };
+  EXPECT_EQ(exit_with("'*'"), 0);
+  EXPECT_EQ(exit_with("0"), 1);
+}
+
 TEST_F(FoundFailures, FalsePositivesWithoutAFaultWarn) {
   const std::string it = pair("lease = 0 if 40 < now - start < 42 else 5", "run.length = '1m'");
   EXPECT_THAT(command("run", it).out,

@@ -28,6 +28,10 @@ std::string why_waived(const scenario::Ask& invariant, NodeId node, const scenar
   const auto is_lost = [&lives](NodeId each) {
     return lives.of(each).has_lost_its_place || (lives.of(each).has_gone_down && !lives.runs(each));
   };
+  // Consul elects its first leader only when all its voters have joined.
+  const auto is_awaited = [&lives](NodeId each) { return !lives.of(each).has_joined; };
+  for (const auto* needed : {&invariant.needs_all, &invariant.needs_any, &invariant.needs_quorum})
+    if (*needed && count(**needed, is_awaited) > 0) return "a node that it needs has not joined yet";
   for (NodeId each = 0; invariant.needs_all && each < history.nodes(); ++each)
     if (scenario::selects(*invariant.needs_all, each) && was_down(each))
       return "it needs " + scenario::nodes_in_words(scenario.programs, {each}) + ", which has been down";
