@@ -16,6 +16,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
+#include "scenario/groups.hpp"
 
 namespace hearsay::questions {
 
@@ -83,8 +84,14 @@ bool goes_unnoticed(const Row& row, const TestResult& result) {
            step.effect == faults::Effect::separates;
   };
   const std::optional<measure::Tally> deaths = result.found().tally_of(checks::kDeaths);
-  return deaths && deaths->sum == 0 && row.name != kHalfAttached &&
-         std::ranges::any_of(row.test.steps, silences);
+  // No list of members can show the death of a node that is no member, such as the primary of Sentinels.
+  const auto may_hit_a_member = [&result](const measure::Evidence& fault) {
+    return fault.victims.empty() || std::ranges::any_of(fault.victims, [&result](NodeId node) {
+             return scenario::server_of(result.scenario.programs, node).is_member;
+           });
+  };
+  return deaths && deaths->sum == 0 && std::ranges::any_of(result.outcome.faults, may_hit_a_member) &&
+         row.name != kHalfAttached && std::ranges::any_of(row.test.steps, silences);
 }
 
 std::string refusals_in(const TestResult& result) {
@@ -131,7 +138,7 @@ std::string in_brief(const Row& row, const TestResult& result,
   for (const checks::Figure* figure : checks::figures())
     if (const std::optional<measure::Tally> tally = found.tally_of(figure->name); tally && tally->sum > 0)
       parts.push_back(of_figure(*figure, row, found));
-  if (goes_unnoticed(row, result)) parts.emplace_back("no node noticed the fault");
+  if (goes_unnoticed(row, result)) parts.emplace_back("no node was marked dead");
   if (!result.outcome.versions.empty() && (row.test.is_durable || result.has_judged_versions()))
     parts.push_back(of_versions(row, result.outcome));
   std::string text;
