@@ -72,7 +72,8 @@ std::string why_no_room(const std::string& folder) {
   rlimit limit = {};
   getrlimit(RLIMIT_FSIZE, &limit);
   if (limit.rlim_cur < kSmall) return std::generic_category().message(EFBIG);
-  const int error = posix_fallocate(file.number(), 0, kSmall);
+  int error = EINTR;  // On a tmpfs, older kernels let any signal interrupt this call.
+  while (error == EINTR) error = posix_fallocate(file.number(), 0, kSmall);
   return error == 0 ? "" : std::generic_category().message(error);
 }
 

@@ -139,8 +139,8 @@ struct OutageRows {
   bool fits(const OutageTest& test) const {
     const bool needs_join = test.then == Then::joins || test.back == Back::emptied;
     return !nodes_of(test.who).empty() && blank.nodes > (test.back == Back::as_before ? 1U : 2U) &&
-           !(test.back == Back::moved &&
-             !scenario::has_spare_addresses(subject.file.programs, subject.file.cluster.nodes)) &&
+           (test.back != Back::moved ||
+            scenario::has_spare_addresses(subject.file.programs, subject.file.cluster.nodes)) &&
            (!needs_join || faults::Stage{subject.file.programs, blank.nodes, 0, 0}.can_join());
   }
 
