@@ -5,5 +5,5 @@ target_link_libraries(hearsay-study PRIVATE hearsay_options hearsay_cli fmt::fmt
 optimise(hearsay-study -O1)
 
 add_executable(beacon beacon/beacon.cpp)
-target_link_libraries(beacon PRIVATE hearsay_options)
+target_compile_features(beacon PRIVATE cxx_std_20) # A sanitizer would shift the times that tests measure with it.
 target_link_options(beacon PRIVATE -static-libstdc++ -static-libgcc) # It starts thousands of times.
