@@ -69,7 +69,7 @@ std::map<std::string, std::string> keys_of(const std::filesystem::path& path, co
   Known servers;
   servers.describe_server = known.describe_server;
   Table tree = load(path, servers).tree;
-  for (const std::string& setting : settings) apply(setting, tree, problems);
+  apply(settings, tree, problems);
   if (!problems.empty()) throw InputError(std::move(problems));
   name_faults(tree);
   return keys_of(tree);

@@ -250,7 +250,7 @@ class ScenarioReader {
 
 void apply(const std::vector<std::string>& settings, Table& tree, const Known& known,
            std::vector<Problem>& problems) {
-  for (const std::string& setting : settings) apply(setting, tree, problems);
+  scenario::apply(settings, tree, problems);
   drop_overruled(tree, known);
   decode_latin1(tree, problems);
 }

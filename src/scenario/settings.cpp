@@ -10,6 +10,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "scenario/fault_reader.hpp"
+#include "scenario/pattern.hpp"
 #include "scenario/toml.hpp"
 
 namespace hearsay::scenario {
@@ -88,9 +89,7 @@ Table& place_of(Table& tree, const std::vector<std::string_view>& path, const Lo
   throw Misplaced{std::string(kForm)};
 }
 
-}  // namespace
-
-void apply(const std::string& setting, Table& tree, std::vector<Problem>& problems) {
+void apply_one(const std::string& setting, Table& tree, std::vector<Problem>& problems) {
   const Location where{std::string(kPlace) + shortened(setting)};
   name_faults(tree);
   try {
@@ -102,16 +101,39 @@ void apply(const std::string& setting, Table& tree, std::vector<Problem>& proble
     if (path.front() == "loss")
       throw Misplaced{"loss has its own option; write --loss, and then what follows the ="};
     if (path.front() == "extends") throw Misplaced{"\"extends\" cannot be set"};
-    Table& table = place_of(tree, path, where);
-    // A pointer takes the place of the filter that a request has in its file.
-    if (const Member* const filter = table.find("jq"); filter != nullptr && !is_setting(filter->where) &&
-                                                       path.size() == 3 && path.back() == "json" &&
-                                                       !is_merged_by_key(path[1]))
-      table.erase("jq");
-    table.put({std::string(path.back()), where, *std::move(value)});
+    place_of(tree, path, where).put({std::string(path.back()), where, *std::move(value)});
   } catch (const Misplaced& misplaced) {
     problems.push_back({where, misplaced.why});
   }
+}
+
+/// Keeps a released interface. In 0.7, `--set nodes.members.match` saw only the bare addresses of the routes
+/// of NATS. In the other releases, it sees the whole answer. No one text serves both, since a loose pattern
+/// takes a counter in the answer for the id of a node. So a pattern that takes a bare address gets the filter
+/// of 0.7.
+void filter_routes_of_nats(Table& tree) {
+  Member* const nodes = tree.find("nodes");
+  Table* const server = nodes == nullptr ? nullptr : std::get_if<Table>(&nodes->node.value);
+  Member* const members = server == nullptr ? nullptr : server->find("members");
+  Table* const request = members == nullptr ? nullptr : std::get_if<Table>(&members->node.value);
+  if (request == nullptr || request->find("jq") != nullptr || request->find("json") != nullptr) return;
+  const Text* const http = request->find_text("http");
+  const Text* const match = request->find_text("match");
+  if (http == nullptr || http->text != "GET /routez" || match == nullptr) return;
+  const Location where = request->find("match")->where;
+  if (!is_setting(where)) return;
+  const Text* const subnet = server->find_text("subnet");
+  const std::string address =
+      subnet == nullptr ? "127.0.1.1" : subnet->text.substr(0, subnet->text.find('/'));
+  if (const Pattern pattern(match->text); pattern.mistake().empty() && pattern.first_in(address) == address)
+    request->set_text("jq", ".routes[]?.ip", where);
+}
+
+}  // namespace
+
+void apply(const std::vector<std::string>& settings, Table& tree, std::vector<Problem>& problems) {
+  for (const std::string& setting : settings) apply_one(setting, tree, problems);
+  filter_routes_of_nats(tree);
 }
 
 bool is_setting(const Location& where) { return where.file.starts_with(kPlace); }

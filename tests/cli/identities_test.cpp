@@ -79,11 +79,21 @@ TEST_F(Identities, AGroupNamedLifeInOnlyOnePatternIsAnOrdinaryGroup) {
 
 TEST_F(Identities, AnOwnPatternOrFilterForTheMembersOfNatsSeesTheRawAnswer) {
   HEARSAY_NEEDS("nats-server");
-  for (const char* const own :
-       {R"~(nodes.members.match='"ip": ?"([^"]+)"')~", "nodes.members.jq='.routes[]?.ip'",
-        "nodes.members.json=/routes", "nodes.members.match='^([0-9.]+)$'"}) {
+  for (const char* const own : {R"~(nodes.members.match='"ip": ?"([^"]+)"')~",
+                                "nodes.members.jq='.routes[]?.ip'", "nodes.members.json=/routes",
+                                R"~(nodes.members.match='"is_configured": \w+,\n\s*"ip": "([^"]+)"')~"}) {
     const Ended ended = hearsay({"run", "nats", "--repeat", "1", "--set", "cluster.nodes=3", "--set", own});
     EXPECT_EQ(ended.exit_code, 0) << own << ended.err;
+  }
+}
+
+TEST_F(Identities, APatternForTheBareAddressesOfNatsSeesNoOtherNumber) {
+  HEARSAY_NEEDS("nats-server");
+  const std::string death = "extends = 'nats'\ncluster.nodes = 3\npublish.versions = 0\n" +
+                            fault("death", "kill", "nodes = 2\nat = '1s'") + expect("detection <= 1m");
+  for (const char* const own : {"nodes.members.match='^([0-9.]+)$'", "nodes.members.match='([0-9.]+)'"}) {
+    const Ended ended = command("run", death, {"--repeat", "1", "--set", own});
+    EXPECT_EQ(ended.exit_code, 0) << own << ended.out << ended.err;
   }
 }
 
