@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <optional>
 #include <string_view>
 #include <utility>
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "scenario/deployment_reader.hpp"
 #include "scenario/fault_reader.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/toml.hpp"
@@ -107,6 +109,16 @@ void apply_one(const std::string& setting, Table& tree, std::vector<Problem>& pr
   }
 }
 
+/// The address of the first node of this [nodes].
+std::string first_address(const Table& server) {
+  const Member* const written = server.find("subnet");
+  const std::optional<Subnet> subnet =
+      written == nullptr ? std::nullopt : private_subnet().read(written->node).value;
+  if (!subnet) return "127.0.1.1";
+  const std::uint32_t bits = subnet->first + subnet->skipped + 1;
+  return fmt::format("{}.{}.{}.{}", bits >> 24U, bits >> 16U & 255U, bits >> 8U & 255U, bits & 255U);
+}
+
 /// Keeps a released interface. In 0.7, `--set nodes.members.match` saw only the bare addresses of the routes
 /// of NATS. In the other releases, it sees the whole answer. No one text serves both, since a loose pattern
 /// takes a counter in the answer for the id of a node. So a pattern that takes a bare address gets the filter
@@ -119,12 +131,10 @@ void filter_routes_of_nats(Table& tree) {
   if (request == nullptr || request->find("jq") != nullptr || request->find("json") != nullptr) return;
   const Text* const http = request->find_text("http");
   const Text* const match = request->find_text("match");
-  if (http == nullptr || http->text != "GET /routez" || match == nullptr) return;
+  if (http == nullptr || !http->text.starts_with("GET /routez") || match == nullptr) return;
   const Location where = request->find("match")->where;
   if (!is_setting(where)) return;
-  const Text* const subnet = server->find_text("subnet");
-  const std::string address =
-      subnet == nullptr ? "127.0.1.1" : subnet->text.substr(0, subnet->text.find('/'));
+  const std::string address = first_address(*server);
   if (const Pattern pattern(match->text); pattern.mistake().empty() && pattern.first_in(address) == address)
     request->set_text("jq", ".routes[]?.ip", where);
 }

@@ -95,6 +95,11 @@ TEST_F(Identities, APatternForTheBareAddressesOfNatsSeesNoOtherNumber) {
     const Ended ended = command("run", death, {"--repeat", "1", "--set", own});
     EXPECT_EQ(ended.exit_code, 0) << own << ended.out << ended.err;
   }
+  const Ended elsewhere = command("run", death,
+                                  {"--repeat", "1", "--set", "nodes.members.match='^(10.5.0.[2-4])$'",
+                                   "--set", "nodes.members.http=GET /routez?subs=1", "--set",
+                                   "nodes.subnet={ network = '10.5.0.0/24', skip = 1 }"});
+  EXPECT_EQ(elsewhere.exit_code, 0) << elsewhere.out << elsewhere.err;
 }
 
 TEST_F(Identities, AFilterThatCannotWorkIsNamed) {
