@@ -84,7 +84,7 @@ class Batch {
   }
 
   std::size_t size() const { return size_; }
-  Content what() const { return what_; }  ///< the content: see engine::Sayings
+  Content what() const { return what_; }  ///< the content: see engine::Payloads
   Version version() const { return version_; }
   Round round() const { return round_; }
   std::uint32_t copy() const { return copy_; }  ///< 0: originals

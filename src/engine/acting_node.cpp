@@ -26,7 +26,7 @@ void Engine::ActingNode::after(Duration delay, Slot version, Round round) {
                        .number = round,
                        .downs = static_cast<std::uint16_t>(engine_.downs_[cause_.node]),
                        .kind = Event::Kind::timer};
-  if (Sayings::is_version(version))
+  if (Payloads::is_version(version))
     engine_.timers_.set(version, cause_.node);
   else
     engine_.has_node_timers_ = true;

@@ -47,7 +47,7 @@ Engine::Engine(const scenario::Scenario& scenario, const World& world, Observer&
 
 // Within one instant, every message sees its receiver as it was before that instant. Nodes learn only
 // afterwards. So the order of events inside each step changes nothing.
-void Engine::happen(Tick now, std::span<Event> due) {
+void Engine::apply_events(Tick now, std::span<Event> due) {
   now_ = now;
   changes_.clear();
   if (events_ != nullptr) events_->reached(now);
@@ -137,7 +137,7 @@ void Engine::set(const Event& timer) {
 void Engine::put_in_order(std::span<Event> events) {
   if (events.size() < 2 || (nodes_.all_attend() && !network_.faults().remembers(now_))) return;
   std::ranges::sort(events, {}, [](const Event& event) {
-    const Content what = Sayings::is_text(event.what) ? kMaxVersions : event.what;
+    const Content what = Payloads::is_text(event.what) ? kMaxVersions : event.what;
     return std::tuple(what, event.node, event.garbled, event.from, event.number);
   });
 }
@@ -153,7 +153,7 @@ void Engine::ring(const Event& timer) {
   if (timer.downs != static_cast<std::uint16_t>(downs_[timer.node])) return;  // the node lost its timers
   if (nodes_.is_paused(timer.node)) return paused_timers_[timer.node].push_back(timer);
   Cause cause = {.node = timer.node, .at = timer.left(), .version = timer.what, .round = timer.number};
-  if (Sayings::is_version(timer.what)) {
+  if (Payloads::is_version(timer.what)) {
     timers_.rang(timer.what, timer.node);
     if (!timers_.any(timer.what)) maybe_over_.push_back(timer.what);
   } else {
@@ -194,7 +194,7 @@ bool Engine::is_over(Slot version) {
   const bool carries = ledger_.record(version).write != nullptr;  // it may still be overtaken
   const bool is_gone = ledger_.holders(version) == 0 && !carries;
   if (has_node_timers_ || carries) return late || (!busy && (ledger_.committed(version) || is_gone));
-  if (busy || sayings_.mention(version)) return false;
+  if (busy || payloads_.mention(version)) return false;
   const bool deaths_may_commit =
       scenario_.cluster.commit == scenario::CommitRule::alive && network_.faults().may_kill();
   return late || ledger_.committed(version) || !deaths_may_commit;
@@ -204,7 +204,7 @@ void Engine::end_versions() {
   if (!ledger_.state().empty())
     for (const Slot version : ledger_.commit_due(now_)) maybe_over_.push_back(version);
   for (const Slot version : maybe_over_) {
-    if (!Sayings::is_version(version) || ledger_.settled(version) || !is_over(version)) continue;
+    if (!Payloads::is_version(version) || ledger_.settled(version) || !is_over(version)) continue;
     ledger_.settle(version, now_);
     network_.faults().settled(version);
     if (has_sockets_ || has_node_timers_ || !writers_.empty()) continue;  // nodes may still learn it

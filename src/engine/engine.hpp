@@ -25,10 +25,10 @@
 #include "engine/network.hpp"
 #include "engine/nodes.hpp"
 #include "engine/observer.hpp"
+#include "engine/payloads.hpp"
 #include "engine/peers.hpp"
 #include "engine/protocol/protocol.hpp"
 #include "engine/queue.hpp"
-#include "engine/sayings.hpp"
 #include "engine/timers.hpp"
 #include "faults/node_control.hpp"
 #include "measure/lateness.hpp"
@@ -52,7 +52,7 @@ class Engine final : private faults::NodeControl {
   Tick next() const { return queue_.next(); }
 
   /// Makes all these events happen at `now`. May change their order in `due`.
-  void happen(Tick now, std::span<Event> due);
+  void apply_events(Tick now, std::span<Event> due);
 
   /// Whether all versions are published, and each is committed or lost. If recovery or convergence is
   /// expected, the faults must also have healed, and nothing may be left to wait for.
@@ -79,7 +79,7 @@ class Engine final : private faults::NodeControl {
   struct Reply {
     bool known = false;  ///< the node already held all versions in the message
     bool heard = true;   ///< false: a fault drops the response
-    protocol::Saying saying = {};
+    protocol::Payload payload = {};
   };
   const Reply& reply() const { return reply_; }
 
@@ -90,14 +90,14 @@ class Engine final : private faults::NodeControl {
   };
   std::span<const NodeChange> changes() const { return changes_; }
 
-  /// Returns `saying` as the body of a message.
-  std::string body(const protocol::Saying& saying) const;
+  /// Returns `payload` as the body of a message.
+  std::string body(const protocol::Payload& payload) const;
 
-  /// Frees a cut message that the world has sent. Do not pass this message to `happen`.
-  void forget(const Event& message) { sayings_.drop(message.what); }
+  /// Frees a cut message that the world has sent. Do not pass this message to `apply_events`.
+  void forget(const Event& message) { payloads_.drop(message.what); }
 
   const Nodes& nodes() const { return nodes_; }
-  const Sayings& sayings() const { return sayings_; }
+  const Payloads& payloads() const { return payloads_; }
   const measure::Ledger& ledger() const { return ledger_; }
 
   /// How many messages are on their way or wait at a node, without those that the world carries. This may
@@ -115,10 +115,10 @@ class Engine final : private faults::NodeControl {
   std::optional<Version> write_outside(Tick now, NodeId node, Entry entry);
 
   /// A node now handles a message of an outside client. Afterwards, `reply` has the answer.
-  void hear_outsider(Tick now, NodeId node, const protocol::Saying& said);
+  void receive_external(Tick now, NodeId node, const protocol::Payload& said);
 
   /// An outside client made a request.
-  void count_outsider() { ledger_.foreign(); }
+  void count_external_request() { ledger_.foreign(); }
 
   /// Lets a user act on nodes: calls `act` at `now`.
   void control(Tick now, const std::function<void(faults::NodeControl&)>& act);
@@ -239,7 +239,7 @@ class Engine final : private faults::NodeControl {
 
   Peers peers_;
   Network network_;
-  Sayings sayings_;
+  Payloads payloads_;
   measure::Ledger ledger_;
   Holdings holdings_;
   std::optional<measure::Lateness> lateness_;  // only in a world that may be late
@@ -277,8 +277,8 @@ class Engine::ActingNode final : public protocol::Node {
   void after(Duration delay, Slot version, Round round) override;
   Duration until_round(Duration interval, bool aligned) const override;
   void gossip(Content what, std::uint64_t fanout) override;
-  void gossip(protocol::Saying what, std::uint64_t fanout) override;
-  void send(NodeId to, protocol::Saying what) override;
+  void gossip(protocol::Payload what, std::uint64_t fanout) override;
+  void send(NodeId to, protocol::Payload what) override;
   std::uint32_t& note(Slot version) override { return engine_.holdings_.note(version, cause_.node); }
   std::uint64_t random(std::uint64_t range) const override;
   Tick now() const override { return engine_.now_; }

@@ -26,18 +26,18 @@ void Engine::ActingNode::gossip(Content what, std::uint64_t fanout) {
   engine_.decide();
 }
 
-void Engine::ActingNode::gossip(protocol::Saying what, std::uint64_t fanout) {
-  const Content text = engine_.sayings_.keep(std::move(what));
+void Engine::ActingNode::gossip(protocol::Payload what, std::uint64_t fanout) {
+  const Content text = engine_.payloads_.keep(std::move(what));
   gossip(text, fanout);
-  engine_.sayings_.drop(text);
+  engine_.payloads_.drop(text);
 }
 
 /// The random draws also depend on the receiver, because a node may send to several nodes at once.
-void Engine::ActingNode::send(NodeId to, protocol::Saying what) {
+void Engine::ActingNode::send(NodeId to, protocol::Payload what) {
   if (to == kInitiator) return;
   HEARSAY_CHECK(to < nodes(), "the protocol sends to node " + std::to_string(to) + ", which does not exist");
   const protocol::Transport transport = what.transport;
-  const Content text = engine_.sayings_.keep(std::move(what));
+  const Content text = engine_.payloads_.keep(std::move(what));
   engine_.start_batch(cause_, text, 1);
   if (transport != protocol::Transport::any)
     engine_.batch_.carry(
@@ -45,7 +45,7 @@ void Engine::ActingNode::send(NodeId to, protocol::Saying what) {
   engine_.batch_.follow(static_cast<std::uint32_t>(hash_of(cause_.name, to).low) | 1);
   engine_.batch_.to()[0] = to;
   engine_.decide();
-  engine_.sayings_.drop(text);
+  engine_.payloads_.drop(text);
 }
 
 void Engine::start_batch(const Cause& cause, Content what, std::uint32_t fanout) {
@@ -53,11 +53,11 @@ void Engine::start_batch(const Cause& cause, Content what, std::uint32_t fanout)
   batch_.start(what, version_of(cause), cause.round, fanout, cause.node, life, now_);
   batch_.follow(cause.name);
   if (what == cause.version && ledger_.state().empty()) return;
-  batch_.weigh(body(sayings_.read(what)).size());
+  batch_.weigh(body(payloads_.read(what)).size());
 }
 
-std::string Engine::body(const protocol::Saying& saying) const {
-  return wire::body_of(saying, [this](Slot version) {
+std::string Engine::body(const protocol::Payload& payload) const {
+  return wire::body_of(payload, [this](Slot version) {
     const measure::VersionRecord& record = ledger_.record(version);
     const auto jump = std::ranges::upper_bound(jumps_, version);
     return wire::Contents{record.version, record.write.get(),
@@ -66,7 +66,7 @@ std::string Engine::body(const protocol::Saying& saying) const {
 }
 
 Version Engine::version_of(const Cause& cause) const {
-  return Sayings::is_version(cause.version) ? ledger_.version(cause.version) : 0;
+  return Payloads::is_version(cause.version) ? ledger_.version(cause.version) : 0;
 }
 
 // ---- 2. The network decides: faults drop, delay, copy or hold messages, and each link has its latency.
@@ -82,7 +82,7 @@ void Engine::decide(const Event* question) {
 
 void Engine::note_sent(const Batch& batch) {
   const Content what = batch.what();
-  const std::span<const Slot> told = sayings_.told(what);
+  const std::span<const Slot> told = payloads_.told(what);
   faults::Layer& faults = network_.faults();
   ledger_.sent(batch, told);
   if (lateness_)
@@ -105,7 +105,7 @@ void Engine::leave(Batch& batch, const Event* question) {
     const bool cut = has_sockets_ && question == nullptr && (marks & kCut) != 0;
     if (is_try && !goes_on) fail_try(batch.what());
     if (!goes_on && !cut) continue;
-    sayings_.use(batch.what());
+    payloads_.use(batch.what());
     if (goes_on && (marks & kHeldBack) != 0) continue;
     Event& message = queue_.add(now_ + batch.delay()[i]);
     message = {.at = now_ + batch.delay()[i],
@@ -128,7 +128,7 @@ void Engine::leave(Batch& batch, const Event* question) {
 /// A message that a fault held leaves.
 void Engine::leave_late(Batch& held) {
   leave(held);
-  sayings_.drop(held.what());
+  payloads_.drop(held.what());
 }
 
 // ---- 3. The message arrives. At a node that is paused or slow, it waits in line.
@@ -143,25 +143,25 @@ void Engine::arrive(const Event& message) {
 }
 
 /// The node handles and answers the message of an outside client at once.
-void Engine::hear_outsider(Tick now, NodeId node, const protocol::Saying& said) {
+void Engine::receive_external(Tick now, NodeId node, const protocol::Payload& said) {
   said.tells.for_each([&](Slot version) {
     if (!ledger_.holds(version, node)) ledger_.meddled(version);
   });
   Event message = {.at = now,
                    .node = node,
                    .from = kInitiator,
-                   .what = sayings_.keep(said),
+                   .what = payloads_.keep(said),
                    .kind = Event::Kind::message,
                    .answered = true,
                    .is_free = true,
                    .attended = true};
-  happen(now, {&message, 1});
+  apply_events(now, {&message, 1});
 }
 
 // ---- 4. The node takes the message in, and answers. It learns nothing until step 5.
 
 void Engine::take_in(const Event& message) {
-  const std::span<const Slot> told = sayings_.told(message.what);
+  const std::span<const Slot> told = payloads_.told(message.what);
   const bool fails = !nodes_.is_up(message.node) || message.cut;
   if (!message.is_free) ledger_.arrived({now_, message.from, message.node, fails, message.garbled}, told);
   if (!fails && !message.garbled) read(message);
@@ -173,22 +173,22 @@ void Engine::take_in(const Event& message) {
   for (const Slot version : told)
     if (ledger_.in_flight(version) == 0) maybe_over_.push_back(version);
   if (message.is_answer) answer_ended(message.what);
-  sayings_.drop(message.what);
+  payloads_.drop(message.what);
 }
 
 /// Call this when an answer has arrived or failed. The versions that its question told may be over now.
 void Engine::answer_ended(Content answer) {
-  const Content question = sayings_.question(answer);
-  const std::span<const Slot> told = sayings_.told(question);
+  const Content question = payloads_.question(answer);
+  const std::span<const Slot> told = payloads_.told(question);
   maybe_over_.insert(maybe_over_.end(), told.begin(), told.end());
 }
 
 void Engine::read(const Event& message) {
   reply_.known = true;
   reply_.heard = !message.unheard;
-  if (has_sockets_) reply_.saying = {};
+  if (has_sockets_) reply_.payload = {};
   learnings_before_ = learnings_.size();
-  for (const Slot version : sayings_.told(message.what)) {
+  for (const Slot version : payloads_.told(message.what)) {
     if (!ledger_.holds(version, message.node)) {
       learnings_.push_back({version, message.node, message.from, message.left()});
       reply_.known = false;
@@ -199,7 +199,7 @@ void Engine::read(const Event& message) {
   if (!message.is_answer) {
     if (protocol_->uses_answers || message.answered) answer(message);
   } else if (message.downs == static_cast<std::uint16_t>(downs_[message.node])) {
-    sayings_.use(message.what);
+    payloads_.use(message.what);
     heard_answers_.push_back(message);
   }
 }
@@ -207,22 +207,22 @@ void Engine::read(const Event& message) {
 void Engine::answer(const Event& message) {
   const Cause cause = {.node = message.node, .at = now_, .name = message.number};
   ActingNode node(*this, cause);
-  const protocol::Saying said = sayings_.read(message.what);
+  const protocol::Payload said = payloads_.read(message.what);
   // These versions count as told again: the node would ask for any that it lacked, unless nodes only pull.
   if (lateness_ && !(scenario_.gossip.has("direction") && scenario_.gossip.is("direction", "pull")))
     said.holds.for_each([&](Slot version) {
       if (ledger_.holds(version, message.node)) lateness_->told_again(version, message.node, now_);
     });
-  protocol::Saying answer = protocol_->hear(node, message.from, said);
+  protocol::Payload answer = protocol_->hear(node, message.from, said);
   if (!message.answered) return;
   if (!said.wants.empty()) answer.tells = answer.tells | (said.wants & node.held());
   const bool is_free = answer.tells.empty() && answer.wants.empty();
-  if (is_free && Sayings::is_version(message.what))
-    return answer_freely(message, Sayings::answer(message.what, reply_.known));
-  for (const Slot version : sayings_.told(message.what))
+  if (is_free && Payloads::is_version(message.what))
+    return answer_freely(message, Payloads::answer(message.what, reply_.known));
+  for (const Slot version : payloads_.told(message.what))
     if (ledger_.holds(version, message.node)) answer.holds.add(version);
-  if (has_sockets_) reply_.saying = answer;
-  const Content what = sayings_.keep(std::move(answer), message.what);
+  if (has_sockets_) reply_.payload = answer;
+  const Content what = payloads_.keep(std::move(answer), message.what);
   if (is_free) {
     answer_freely(message, what);
   } else if (message.from != kInitiator) {
@@ -231,7 +231,7 @@ void Engine::answer(const Event& message) {
     decide(&message);
     reply_.heard = batch_.fate()[0] == kGoesOn;
   }
-  sayings_.drop(what);
+  payloads_.drop(what);
 }
 
 /// The ledger does not count an answer that only says what a node holds. Only a cut link can stop this
@@ -241,7 +241,7 @@ void Engine::answer_freely(const Event& question, Content what) {
   const auto latency = network_.answer_latency(question.node, question.from, now_, question.number);
   reply_.heard = latency.has_value();
   if (!latency) return;
-  sayings_.use(what);
+  payloads_.use(what);
   queue_.push({.at = now_ + *latency,
                .node = question.from,
                .from = question.node,
@@ -270,15 +270,15 @@ void Engine::learn(const Learning& learning) {
 /// The wanted versions are sent as round 1, so that their random draws differ from the protocol's own.
 void Engine::hear_answer(const Event& answer) {
   ActingNode me(*this, {.node = answer.node, .at = now_, .name = answer.number});
-  const protocol::Saying said = sayings_.read(answer.what);
-  protocol_->answered(me, answer.from, sayings_.read(sayings_.question(answer.what)), said);
+  const protocol::Payload said = payloads_.read(answer.what);
+  protocol_->answered(me, answer.from, payloads_.read(payloads_.question(answer.what)), said);
   if (!said.wants.empty()) {
     ActingNode giver(*this, {.node = answer.node, .at = now_, .round = 1, .name = answer.number});
     const Versions found = said.wants & me.held();
     if (!found.empty()) giver.send(answer.from, {.tells = found});
   }
   answer_ended(answer.what);
-  sayings_.drop(answer.what);
+  payloads_.drop(answer.what);
 }
 
 }  // namespace hearsay::engine

@@ -36,7 +36,7 @@ class AnyWorld {
       if (chance(50)) change_faults();
       clock_ += 1 + below(most_late_);
     }
-    engine_.happen(clock_, {});
+    engine_.apply_events(clock_, {});
   }
 
   void expect_balanced() {
@@ -60,7 +60,7 @@ class AnyWorld {
       for (auto message = messages; message != due.end(); ++message)
         if (!message->cut) under_way_.emplace_back(clock_ + 1 + below(most_late_), *message);
       due.erase(messages, due.end());
-      engine_.happen(clock_, due);
+      engine_.apply_events(clock_, due);
     }
   }
 
@@ -73,7 +73,7 @@ class AnyWorld {
     for (Event& message : messages) {
       message.cut = chance(20) || !engine_.nodes().is_up(message.node);
       message.attended = true;
-      engine_.happen(clock_, {&message, 1});
+      engine_.apply_events(clock_, {&message, 1});
     }
   }
 
@@ -82,7 +82,8 @@ class AnyWorld {
     if (!engine_.nodes().is_up(node)) return;
     const std::optional<Slot> version = engine_.admit(1 + below(20), clock_);
     const Versions known(static_cast<Slot>(below(engine_.ledger().opened())));
-    engine_.hear_outsider(clock_, node, {.tells = Versions(version.value()), .holds = known, .wants = known});
+    engine_.receive_external(clock_, node,
+                             {.tells = Versions(version.value()), .holds = known, .wants = known});
   }
 
   void kill_or_restart() {

@@ -104,7 +104,7 @@ class Run {
 
   void go_on_until(Tick until) {
     for (auto due = engine_.take(until); !due.empty(); due = engine_.take(until))
-      engine_.happen(due.front().at, due);
+      engine_.apply_events(due.front().at, due);
   }
 
   /// The versions that at least one node holds that is up.

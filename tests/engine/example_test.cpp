@@ -16,7 +16,7 @@ TEST(Example, SpreadsAVersion) {
   Engine engine(scenario, {}, observer, protocol::flood().make(scenario.gossip));
   while (!engine.done()) {
     const std::span<Event> due = engine.take(engine.end());
-    engine.happen(due.front().at, due);
+    engine.apply_events(due.front().at, due);
   }
   const measure::Outcome outcome = engine.finish(false);
   EXPECT_EQ(outcome.versions[0].holding, 10U);

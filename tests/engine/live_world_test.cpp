@@ -52,11 +52,11 @@ measure::Outcome run_live(const scenario::Scenario& scenario, Observer& observer
       });
       for (const Event& event : due) lag.add(clock - event.at);
       for (auto message = messages; message != due.end(); ++message) network.send(*message, clock);
-      engine.happen(clock, {due.begin(), messages});
+      engine.apply_events(clock, {due.begin(), messages});
     }
     for (Event& message : network.arrived(clock)) {
       lag.add(clock - message.at);
-      engine.happen(clock, {&message, 1});
+      engine.apply_events(clock, {&message, 1});
     }
   }
   return engine.finish(false);
@@ -223,7 +223,7 @@ TEST(LiveWorld, ANodeThatIsBehindDoesOneRoundAtATime) {
     const auto messages = std::partition(
         due.begin(), due.end(), [](const Event& event) { return event.kind != Event::Kind::message; });
     const int before = nodes.sent;
-    engine.happen(now, {due.begin(), messages});
+    engine.apply_events(now, {due.begin(), messages});
     EXPECT_LE(nodes.sent - before, 4);
   }
   EXPECT_EQ(nodes.sent, 4 * 500);

@@ -79,7 +79,7 @@ TEST(Outside, WhatANodeHoldsAlreadyChangesNothing) {
 
 TEST(Outside, RequestsAreCountedApartFromMessages) {
   VirtualWorld world(kThree, true);
-  world.engine().count_outsider();
+  world.engine().count_external_request();
   const measure::Outcome outcome = world.run();
   EXPECT_EQ(outcome.messages.foreign, 1U);
   EXPECT_EQ(outcome.messages.sent, 3U * (3 + 3 * 2 * 3));

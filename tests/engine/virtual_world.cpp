@@ -22,7 +22,7 @@ bool VirtualWorld::take_next(Tick last) {
   const std::span<Event> due = engine_.take(last);
   if (due.empty()) return false;
   now_ = due.front().at;
-  engine_.happen(now_, due);
+  engine_.apply_events(now_, due);
   return true;
 }
 
@@ -38,7 +38,7 @@ measure::Outcome VirtualWorld::run() {
 
 bool VirtualWorld::tell(NodeId node, Version version) {
   const Slot slot = engine_.admit(version, now_).value();
-  engine_.hear_outsider(now_, node, {.tells = Versions(slot)});
+  engine_.receive_external(now_, node, {.tells = Versions(slot)});
   return !engine_.reply().known;
 }
 

@@ -36,7 +36,7 @@ void require_versions(const std::vector<wire::Range>& ranges) {
 class Handler final : public live::NodeHandler {
  public:
   bool attends(NodeId, evhttp_request*) override { return true; }
-  live::Answer hear(NodeId, const std::optional<wire::Said>& said, std::string_view) override {
+  live::Answer hear(NodeId, const std::optional<wire::Body>& said, std::string_view) override {
     using Kind = live::Answer::Kind;
     if (!said) return {Kind::wrong};
     for (const auto* ranges : {&said->tells, &said->holds, &said->wants}) require_versions(*ranges);

@@ -56,7 +56,7 @@ TEST_F(ControlPort, WhatIsTooLongIsRefusedAsJson) {
   const testing::Response body = request("POST", "/faults", std::string((1 << 20) + 1, ' '));
   EXPECT_EQ(body.status, 413);
   EXPECT_EQ(error_of(body)["where"], "body");
-  const testing::Response headers = request("GET", "/" + std::string(kMostHeaders, 'x'));
+  const testing::Response headers = request("GET", "/" + std::string(kMaxHeaderBytes, 'x'));
   EXPECT_EQ(headers.status, 431);
   EXPECT_THAT(headers.head, HasSubstr("431 Request Header Fields Too Large"));
   EXPECT_EQ(error_of(headers)["where"], "headers");
@@ -64,7 +64,7 @@ TEST_F(ControlPort, WhatIsTooLongIsRefusedAsJson) {
 
 TEST_F(ControlPort, WhatIsFarTooLongOrNoHttpIsRefusedUnread) {
   EXPECT_EQ(request("POST", "/faults", std::string(3 << 20, ' ')).status, 413);
-  EXPECT_EQ(request("GET", "/" + std::string(3 * kMostHeaders, 'x')).status, 400);
+  EXPECT_EQ(request("GET", "/" + std::string(3 * kMaxHeaderBytes, 'x')).status, 400);
   EXPECT_EQ(request("EXPLODE", "/status").status, 501);
   EXPECT_EQ(status()["nodes"]["count"], 3);
 }

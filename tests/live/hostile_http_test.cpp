@@ -68,7 +68,7 @@ TEST_F(HostileHttp, AnEndlessChunkedBodyIsCutOff) {
   Connection connection(port());
   connection.send("PUT /gossip HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n");
   const std::string chunk = "10000\r\n" + std::string(0x10000, '0') + "\r\n";
-  for (std::size_t sent = 0; sent <= kMostJson; sent += 0x10000) connection.send(chunk);
+  for (std::size_t sent = 0; sent <= kMaxJsonBodyBytes; sent += 0x10000) connection.send(chunk);
   EXPECT_EQ(connection.receive().status, 413);
   expect_untouched();
 }

@@ -124,20 +124,20 @@ TEST_F(Http, UnknownPathsAreNotFound) {
 }
 
 TEST_F(Http, ABodyMayHaveItsLimitAndNoMore) {
-  EXPECT_EQ(ask_node(put(padded("17", kMostNumber))).status, 200);
-  EXPECT_EQ(ask_node(put(padded("18", kMostNumber + 1))).status, 413);
+  EXPECT_EQ(ask_node(put(padded("17", kMaxPlainBodyBytes))).status, 200);
+  EXPECT_EQ(ask_node(put(padded("18", kMaxPlainBodyBytes + 1))).status, 413);
   EXPECT_EQ(ask_node(put(padded("18", 1'000'000))).status, 413);
   EXPECT_EQ(ask_node(request("GET", "/versions")).body, "{\"node\":1,\"versions\":[17]}\n");
 }
 
 TEST_F(Http, HeadersMayNotExceedTheirLimit) {
-  EXPECT_EQ(ask_node(put("17", "A: " + std::string(kMostHeaders / 2, 'x') + "\r\n")).status, 200);
-  EXPECT_EQ(ask_node(put("18", "A: " + std::string(kMostHeaders, 'x') + "\r\n")).status, 431);
+  EXPECT_EQ(ask_node(put("17", "A: " + std::string(kMaxHeaderBytes / 2, 'x') + "\r\n")).status, 200);
+  EXPECT_EQ(ask_node(put("18", "A: " + std::string(kMaxHeaderBytes, 'x') + "\r\n")).status, 431);
   std::string many;
   for (int i = 0; i < 1000; ++i) many += fmt::format("A{}: b\r\n", i);
   EXPECT_EQ(ask_node(put("18", many)).status, 431);
   EXPECT_EQ(ask_node(put("18", "A: " + std::string(20'000, 'x') + "\r\n")).status, 400);
-  EXPECT_EQ(ask_node(request("GET", "/" + std::string(kMostHeaders, 'x'))).status, 431);
+  EXPECT_EQ(ask_node(request("GET", "/" + std::string(kMaxHeaderBytes, 'x'))).status, 431);
 }
 
 TEST(HttpFull, VersionsBeyondAMillionAreRefused) {

@@ -67,8 +67,8 @@ TEST_F(JsonClient, CannotCrashTheClusterWithDeepNesting) {
 
 TEST_F(JsonClient, MaySendUpToTwoMebibytes) {
   const std::string body = R"({"tells": [7]})";
-  EXPECT_EQ(say(body + std::string(kMostJson - body.size(), ' ')).status, 200);
-  EXPECT_EQ(say(body + std::string(kMostJson + 1 - body.size(), ' ')).status, 413);
+  EXPECT_EQ(say(body + std::string(kMaxJsonBodyBytes - body.size(), ' ')).status, 200);
+  EXPECT_EQ(say(body + std::string(kMaxJsonBodyBytes + 1 - body.size(), ' ')).status, 413);
 }
 
 /// If the cluster admitted some of the versions but told no node, they would count as lost.

@@ -17,7 +17,7 @@ using ::testing::IsEmpty;
 
 TEST(Wire, APlainNumberTellsThatVersion) {
   for (const char* body : {"7", " 7\n", "\t007\r\n"}) {
-    const std::optional<wire::Said> said = wire::read_body(body);
+    const std::optional<wire::Body> said = wire::read_body(body);
     ASSERT_TRUE(said) << body;
     EXPECT_EQ(said->only, 7);
     EXPECT_THAT(said->tells, ElementsAre(wire::Range{7, 7}));
@@ -26,7 +26,7 @@ TEST(Wire, APlainNumberTellsThatVersion) {
 }
 
 TEST(Wire, JsonListsVersionsAndRanges) {
-  const std::optional<wire::Said> said =
+  const std::optional<wire::Body> said =
       wire::read_body(R"( {"tells": [7, [9, 12]], "holds": [[1, 6]], "wants": [8]} )");
   ASSERT_TRUE(said);
   EXPECT_EQ(said->only, std::nullopt);
@@ -36,7 +36,7 @@ TEST(Wire, JsonListsVersionsAndRanges) {
 }
 
 TEST(Wire, AListMayBeLeftOut) {
-  const std::optional<wire::Said> said = wire::read_body(R"({"holds": [3]})");
+  const std::optional<wire::Body> said = wire::read_body(R"({"holds": [3]})");
   ASSERT_TRUE(said);
   EXPECT_THAT(said->tells, IsEmpty());
   EXPECT_THAT(said->wants, IsEmpty());
@@ -44,7 +44,7 @@ TEST(Wire, AListMayBeLeftOut) {
 }
 
 TEST(Wire, EveryVersionUpToTheLargestIsOne) {
-  const std::optional<wire::Said> said = wire::read_body(R"({"tells": [[1, 9223372036854775807]]})");
+  const std::optional<wire::Body> said = wire::read_body(R"({"tells": [[1, 9223372036854775807]]})");
   ASSERT_TRUE(said);
   EXPECT_THAT(said->tells, ElementsAre(wire::Range{1, kMaxVersion}));
 }
@@ -108,10 +108,10 @@ RC_GTEST_PROP(Wire, WhatIsWrittenIsRead, ()) {
   const auto tells = *some;
   const auto holds = *some;
   const auto wants = *some;
-  const protocol::Saying saying = {.tells = set_of(tells), .holds = set_of(holds), .wants = set_of(wants)};
+  const protocol::Payload payload = {.tells = set_of(tells), .holds = set_of(holds), .wants = set_of(wants)};
   const auto contents = [](Slot slot) { return wire::Contents{version_at(slot)}; };
-  const std::string body = wire::body_of(saying, contents);
-  const std::optional<wire::Said> said = wire::read_body(body);
+  const std::string body = wire::body_of(payload, contents);
+  const std::optional<wire::Body> said = wire::read_body(body);
   RC_ASSERT(said.has_value());
   RC_ASSERT(versions_in(said->tells) == versions_of(tells));
   RC_ASSERT(versions_in(said->holds) == versions_of(holds));
@@ -146,13 +146,13 @@ TEST(Wire, AVersionIsToldWithWhatItCarries) {
   const auto contents = [&](Slot slot) {
     return wire::Contents{Version{slot} + 1, slot == 5 ? &write : nullptr};
   };
-  const protocol::Saying saying = {.tells = set_of({3, 4, 5, 6}), .wants = set_of({5})};
-  const std::string body = wire::body_of(saying, contents);
+  const protocol::Payload payload = {.tells = set_of({3, 4, 5, 6}), .wants = set_of({5})};
+  const std::string body = wire::body_of(payload, contents);
   EXPECT_EQ(
       body,
       R"({"tells":[4,5,{"version":6,"time":1200000,"count":3,"entries":{"old":null,"timeout":"5 \"s\""}},7],)"
       R"("wants":[6]})");
-  const std::optional<wire::Said> said = wire::read_body(body);
+  const std::optional<wire::Body> said = wire::read_body(body);
   ASSERT_TRUE(said.has_value());
   ASSERT_EQ(said->writes.size(), 1U);
   EXPECT_EQ(said->writes[0].stamp, write.stamp);

@@ -11,7 +11,7 @@ class AntiEntropy final : public Protocol {
 
   void started(Node& me) override { contacts_.begin(me, kNoVersion); }
   void timer(Node& me, Slot, Round round) override { contacts_.exchange(me, round); }
-  Saying hear(Node& me, NodeId, const Saying& said) override { return contacts_.compare(me, said); }
+  Payload hear(Node& me, NodeId, const Payload& said) override { return contacts_.compare(me, said); }
 
  private:
   Contacts contacts_;

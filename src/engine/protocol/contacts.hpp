@@ -48,10 +48,10 @@ struct Contacts {
   }
 
   /// Answers an exchange: tells the versions that the peer lacks, and asks for the versions that `me` lacks.
-  Saying compare(Node& me, const Saying& said) const {
+  Payload compare(Node& me, const Payload& said) const {
     if (!said.tells.empty() || !said.wants.empty()) return {};
     const Versions held = me.held();
-    Saying answer;
+    Payload answer;
     if (pull) answer.tells = held - said.holds;
     if (push) answer.wants = said.holds - held;
     return answer;

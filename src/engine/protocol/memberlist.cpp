@@ -85,7 +85,7 @@ class Memberlist final : public Protocol {
     }
   }
 
-  Saying hear(Node& me, NodeId from, const Saying& said) override {
+  Payload hear(Node& me, NodeId from, const Payload& said) override {
     if (from == kInitiator) return rounds_.compare(me, said);
     if (said.transport == Transport::tcp) {
       hear_segment(me, from, said);
@@ -109,7 +109,7 @@ class Memberlist final : public Protocol {
     Step step;
     NodeId to;
     Tick until;
-    Saying saying = {};       // its tag is the round of its first timer
+    Payload payload = {};     // its tag is the round of its first timer
     std::uint64_t clock = 0;  // of the sender
     Duration retry = 0;
     Round timer = 0;
@@ -198,16 +198,16 @@ class Memberlist final : public Protocol {
   void send_segment(Node& me, Segment segment, const Versions& held_by_peer = {}) {
     Member& member = members_[me.id()];
     const bool has_state = segment.step >= Step::push;
-    if (segment.step == Step::syn_ack || segment.step == Step::push) segment.saying.holds = me.held();
+    if (segment.step == Step::syn_ack || segment.step == Step::push) segment.payload.holds = me.held();
     if (has_state)
       (me.held() - held_by_peer).for_each([&](Slot version) {
-        if (!is_old(me, version)) segment.saying.tells.add(version);
+        if (!is_old(me, version)) segment.payload.tells.add(version);
       });
     segment.clock = member.clock;
     segment.retry = has_state ? kDataRetry : kHandshakeRetry;
-    segment.saying.transport = Transport::tcp;
-    segment.saying.tag = segment.timer = set(me, Timer::segment, segment.retry);
-    me.send(segment.to, segment.saying);
+    segment.payload.transport = Transport::tcp;
+    segment.payload.tag = segment.timer = set(me, Timer::segment, segment.retry);
+    me.send(segment.to, segment.payload);
     member.segments.push_back(std::move(segment));
   }
 
@@ -218,15 +218,15 @@ class Memberlist final : public Protocol {
     if (segment == segments.end()) return;
     segment->retry *= 2;
     segment->timer = set(me, Timer::segment, segment->retry);
-    me.send(segment->to, segment->saying);
+    me.send(segment->to, segment->payload);
   }
 
   /// The receiver takes the segment from its sender. That stands for an acknowledgement. A lost one would
   /// only cause a copy, which changes nothing.
-  void hear_segment(Node& me, NodeId from, const Saying& said) {
+  void hear_segment(Node& me, NodeId from, const Payload& said) {
     std::vector<Segment>& segments = members_[from].segments;
     const auto found =
-        std::ranges::find(segments, said.tag, [](const Segment& each) { return each.saying.tag; });
+        std::ranges::find(segments, said.tag, [](const Segment& each) { return each.payload.tag; });
     if (found == segments.end() || found->until < me.now())
       return said.tells.for_each([&](Slot version) { me.refuse(version); });
     const Segment segment = std::move(*found);

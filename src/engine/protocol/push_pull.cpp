@@ -25,7 +25,7 @@ class PushPull final : public Protocol {
     if (round < rounds_) me.after(interval_, version, round + 1);
   }
 
-  Saying hear(Node& me, NodeId, const Saying& said) override { return exchanges_.compare(me, said); }
+  Payload hear(Node& me, NodeId, const Payload& said) override { return exchanges_.compare(me, said); }
 
  private:
   std::uint64_t fanout_;

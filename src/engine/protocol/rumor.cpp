@@ -29,7 +29,7 @@ class Rumor final : public Protocol {
 
   void timer(Node& me, Slot version, Round round) override {
     if (version == kNoVersion) {
-      me.gossip(Saying{}, contacts_.fanout);
+      me.gossip(Payload{}, contacts_.fanout);
     } else {
       if (round > 1 && !stays_interested(me, version)) return;
       if (contacts_.push) me.gossip(version, contacts_.fanout);
@@ -39,14 +39,14 @@ class Rumor final : public Protocol {
 
   /// The versions go as a message, not as the answer. Only a message is answered, and the answer tells
   /// whether they were needed.
-  Saying hear(Node& me, NodeId from, const Saying& said) override {
+  Payload hear(Node& me, NodeId from, const Payload& said) override {
     if (!contacts_.pull || !said.tells.empty()) return {};
     const Versions interesting = me.noted();
     if (!interesting.empty()) me.send(from, {.tells = interesting});
     return {};
   }
 
-  void answered(Node& me, NodeId, const Saying& said, const Saying& answer) override {
+  void answered(Node& me, NodeId, const Payload& said, const Payload& answer) override {
     said.tells.for_each([&](Slot version) {
       std::uint32_t& note = me.note(version);
       if (note != 0) note |= answer.holds.has(version) ? kUseless : kUseful;

@@ -47,7 +47,7 @@ class Swim final : public Protocol {
     rounds_.go_on(me, first, round);
   }
 
-  Saying hear(Node& me, NodeId, const Saying& said) override {
+  Payload hear(Node& me, NodeId, const Payload& said) override {
     if (!pings_ || !said.holds.empty()) return exchanges(me).compare(me, said);
     return {.tells = me.noted()};
   }

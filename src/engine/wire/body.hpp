@@ -29,8 +29,8 @@ struct Contents {
   Slot in_a_row = 1;  ///< at least this many indexes, from this one on, stand for consecutive versions
 };
 
-/// Returns `saying` as the body of a message.
-std::string body_of(const protocol::Saying& saying, const std::function<Contents(Slot)>& contents_of);
+/// Returns `payload` as the body of a message.
+std::string body_of(const protocol::Payload& payload, const std::function<Contents(Slot)>& contents_of);
 
 /// Versions from `first` to `last`.
 struct Range {
@@ -40,7 +40,7 @@ struct Range {
 };
 
 /// What a body says.
-struct Said {
+struct Body {
   std::vector<Range> tells = {};
   std::vector<Range> holds = {};
   std::vector<Range> wants = {};
@@ -56,6 +56,6 @@ inline constexpr std::size_t kMostValue = std::size_t{1} << 16;
 
 /// Reads a body: a version, which is a number from 1 to 2^63-1 that may have white space around it, or such
 /// JSON. Returns nothing if it is neither.
-std::optional<Said> read_body(std::string_view body);
+std::optional<Body> read_body(std::string_view body);
 
 }  // namespace hearsay::wire

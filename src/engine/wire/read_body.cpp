@@ -80,11 +80,11 @@ bool read(const json& object, const char* key, std::vector<Range>& into, std::ve
 
 }  // namespace
 
-std::optional<Said> read_body(std::string_view body) {
-  if (const auto version = version_of(body)) return Said{.tells = {{*version, *version}}, .only = version};
+std::optional<Body> read_body(std::string_view body) {
+  if (const auto version = version_of(body)) return Body{.tells = {{*version, *version}}, .only = version};
   const json object = json::parse(body, nullptr, false);
   if (!object.is_object()) return std::nullopt;
-  Said said;
+  Body said;
   std::size_t known = 0;
   for (const auto& [key, into] :
        {std::pair("tells", &said.tells), {"holds", &said.holds}, {"wants", &said.wants}}) {

@@ -69,14 +69,15 @@ void write(std::string& body, std::string_view key, const std::vector<Contents>&
 
 }  // namespace
 
-std::string body_of(const protocol::Saying& saying, const ContentsOf& contents_of) {
-  const std::vector<Contents> told = rows_of(saying.tells, true, contents_of);
+std::string body_of(const protocol::Payload& payload, const ContentsOf& contents_of) {
+  const std::vector<Contents> told = rows_of(payload.tells, true, contents_of);
   const bool tells_one = told.size() == 1 && told.front().in_a_row == 1 && told.front().write == nullptr;
-  if (tells_one && saying.holds.empty() && saying.wants.empty()) return std::to_string(told.front().version);
+  if (tells_one && payload.holds.empty() && payload.wants.empty())
+    return std::to_string(told.front().version);
   std::string body = "{";
   write(body, "tells", told);
-  write(body, "holds", rows_of(saying.holds, false, contents_of));
-  write(body, "wants", rows_of(saying.wants, false, contents_of));
+  write(body, "holds", rows_of(payload.holds, false, contents_of));
+  write(body, "wants", rows_of(payload.wants, false, contents_of));
   return body + "}";
 }
 

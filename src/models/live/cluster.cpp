@@ -56,7 +56,7 @@ std::vector<std::unique_ptr<NodeServer>> start_servers(const scenario::Cluster& 
 
 /// Whether the ranges hold few enough versions for one message.
 bool may_tell(const std::vector<wire::Range>& ranges) {
-  Version left = kMostTold;
+  Version left = kMaxNewVersions;
   for (const auto [first, last] : ranges) {
     if (last - first >= left) return false;
     left -= last - first + 1;
@@ -94,7 +94,7 @@ measure::Outcome Cluster::run() {
   for (step(); !interrupted_ && !engine_.done() && now() <= engine_.end(); step()) wait();
   observer_.progress(engine_.progress());
   mind_files();
-  happen(now(), {});
+  apply_events(now(), {});
   HEARSAY_CHECK(engine_.ledger().messages().in_flight == engine_.messages_here() + client_.outstanding(),
                 "the messages in flight are not those that the world carries");
   latencies_.update(engine_.ledger(), engine_.progress().now);
@@ -137,18 +137,18 @@ void Cluster::catch_up() {
       else if (event.kind != engine::Event::Kind::message)
         lag_.add(at - event.at);
     std::for_each(messages, due.end(), [this](const engine::Event& message) { carry(message); });
-    happen(at, {due.begin(), messages});
+    apply_events(at, {due.begin(), messages});
   }
 }
 
 /// Answers are not sent here: they came with the HTTP response. Nobody will hear a message that is cut.
 void Cluster::carry(const engine::Event& message) {
-  client_.send({.message = message, .body = engine_.body(engine_.sayings().read(message.what))});
+  client_.send({.message = message, .body = engine_.body(engine_.payloads().read(message.what))});
   if (message.cut) engine_.forget(message);
 }
 
-void Cluster::happen(Tick at, std::span<engine::Event> events) {
-  engine_.happen(at, events);
+void Cluster::apply_events(Tick at, std::span<engine::Event> events) {
+  engine_.apply_events(at, events);
   follow_changes();
 }
 
@@ -211,24 +211,24 @@ bool Cluster::attends(NodeId node, evhttp_request* request) {
   return false;
 }
 
-Answer Cluster::hear(NodeId node, const std::optional<wire::Said>& said, std::string_view ticket) {
+Answer Cluster::hear(NodeId node, const std::optional<wire::Body>& said, std::string_view ticket) {
   const Parcel* parcel = client_.take(ticket);
   if (parcel == nullptr) {
-    if (!Client::issued(ticket)) engine_.count_outsider();
+    if (!Client::issued(ticket)) engine_.count_external_request();
     if (!said) return {Answer::Kind::wrong};
-    return ticket.empty() ? hear_outsider(node, *said) : Answer{Answer::Kind::retired};
+    return ticket.empty() ? receive_external(node, *said) : Answer{Answer::Kind::retired};
   }
   engine::Event message = parcel->message;
   message.attended = true;
   const Tick at = now();
   measure_lag(message, at);
-  happen(at, {&message, 1});
+  apply_events(at, {&message, 1});
   if (!said) return {message.unheard ? Answer::Kind::unheard : Answer::Kind::wrong};
   return reply(said->only.has_value());
 }
 
 /// A message with too many versions is refused before the ledger opens any of them: no node would hold them.
-Answer Cluster::hear_outsider(NodeId node, const wire::Said& said) {
+Answer Cluster::receive_external(NodeId node, const wire::Body& said) {
   if (!may_tell(said.tells)) return {Answer::Kind::full};
   const Tick at = now();
   std::vector<Slot> told;
@@ -246,9 +246,9 @@ Answer Cluster::hear_outsider(NodeId node, const wire::Said& said) {
     told.push_back(*slot);
   }
   std::ranges::sort(told);
-  protocol::Saying saying = {.holds = known(said.holds), .wants = known(said.wants)};
-  for (const Slot slot : told) saying.tells.add(slot);
-  engine_.hear_outsider(at, node, saying);
+  protocol::Payload payload = {.holds = known(said.holds), .wants = known(said.wants)};
+  for (const Slot slot : told) payload.tells.add(slot);
+  engine_.receive_external(at, node, payload);
   follow_changes();
   return reply(said.only.has_value());
 }
@@ -268,11 +268,11 @@ Versions Cluster::known(const std::vector<wire::Range>& ranges) const {
 
 /// What the node answers to the last message. `to_number`: that message was a plain version.
 Answer Cluster::reply(bool to_number) const {
-  const auto& [known, heard, saying] = engine_.reply();
+  const auto& [known, heard, payload] = engine_.reply();
   if (!heard) return {Answer::Kind::unheard};
-  if (to_number && saying.tells.empty() && saying.wants.empty())
+  if (to_number && payload.tells.empty() && payload.wants.empty())
     return {known ? Answer::Kind::known : Answer::Kind::learned};
-  return {Answer::Kind::json, engine_.body(saying)};
+  return {Answer::Kind::json, engine_.body(payload)};
 }
 
 void Cluster::measure_lag(const engine::Event& message, Tick at) {
@@ -284,7 +284,7 @@ void Cluster::lose(engine::Event message) {
   const Tick at = now();
   measure_lag(message, at);
   message.cut = true;
-  happen(at, {&message, 1});
+  apply_events(at, {&message, 1});
 }
 
 std::vector<Version> Cluster::versions(NodeId node) {

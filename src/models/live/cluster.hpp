@@ -46,8 +46,8 @@ class Cluster final : private NodeHandler {
 
  private:
   bool attends(NodeId node, evhttp_request* request) override;
-  Answer hear(NodeId node, const std::optional<wire::Said>& said, std::string_view ticket) override;
-  void outside_request() override { engine_.count_outsider(); }
+  Answer hear(NodeId node, const std::optional<wire::Body>& said, std::string_view ticket) override;
+  void outside_request() override { engine_.count_external_request(); }
   std::vector<Version> versions(NodeId node) override;
   std::map<std::string, std::string> state(NodeId node) override;
   std::optional<Version> write(NodeId node, Entry entry) override;
@@ -56,13 +56,13 @@ class Cluster final : private NodeHandler {
   void step();
   void catch_up();
   void carry(const engine::Event& message);
-  void happen(Tick at, std::span<engine::Event> events);
+  void apply_events(Tick at, std::span<engine::Event> events);
   void follow_changes();
   void take_down(NodeId node);
   void serve();
   void lose(engine::Event message);
   void measure_lag(const engine::Event& message, Tick at);
-  Answer hear_outsider(NodeId node, const wire::Said& said);
+  Answer receive_external(NodeId node, const wire::Body& said);
   Versions known(const std::vector<wire::Range>& ranges) const;
   Answer reply(bool to_number) const;
   void wait();

@@ -69,8 +69,9 @@ void reply(evhttp_request* request, const control::Response& response) {
 ControlServer::ControlServer(std::uint16_t port, Loop& loop, control::Api& api, Viewers* viewers)
     : listener_(port, "--control 127.0.0.1:0"), loop_(loop), api_(api), viewers_(viewers) {
   listener_.listen();
-  http_ = serve(loop_, listener_.descriptor(), {.body = 2 * control::kMostBody, .headers = 2 * kMostHeaders},
-                &ControlServer::handle, this);
+  http_ =
+      serve(loop_, listener_.descriptor(), {.body = 2 * control::kMostBody, .headers = 2 * kMaxHeaderBytes},
+            &ControlServer::handle, this);
 }
 
 void ControlServer::handle(evhttp_request* request, void* self) {
@@ -79,9 +80,9 @@ void ControlServer::handle(evhttp_request* request, void* self) {
 }
 
 void ControlServer::handle(evhttp_request* request) {
-  if (header_bytes(request) > kMostHeaders)
+  if (header_bytes(request) > kMaxHeaderBytes)
     return reply(request, control::error(431, "the request line and headers are too long", "headers",
-                                         fmt::format("at most {} bytes", kMostHeaders)));
+                                         fmt::format("at most {} bytes", kMaxHeaderBytes)));
   const control::Request asked = read(request);
   const bool may_look = viewers_ != nullptr &&
                         (asked.method == "GET" || (asked.method == "HEAD" && asked.path != "/events")) &&

@@ -28,7 +28,7 @@ struct HttpLimits {
 };
 
 /// The most bytes that our servers accept as request line and headers.
-inline constexpr std::size_t kMostHeaders = 8192;
+inline constexpr std::size_t kMaxHeaderBytes = 8192;
 
 /// Serves all connections to the listening socket `listening` until the result is freed. Calls `handle` with
 /// `self` for each request. If no file descriptor is left for a connection, closes it.
@@ -47,7 +47,7 @@ std::string_view header_of(evhttp_request* request, const char* name);
 /// Decodes percent-encoded text. The result may contain NUL.
 std::string percent_decoded(std::string_view text);
 
-/// How many bytes the request line and headers have, to compare with kMostHeaders.
+/// How many bytes the request line and headers have, to compare with kMaxHeaderBytes.
 std::size_t header_bytes(evhttp_request* request);
 
 }  // namespace hearsay::live

@@ -64,7 +64,7 @@ NodeServer::~NodeServer() {
 
 void NodeServer::start() {
   listener_.listen();
-  http_ = serve(loop_, listener_.descriptor(), {.body = kMostJson, .headers = 2 * kMostHeaders},
+  http_ = serve(loop_, listener_.descriptor(), {.body = kMaxJsonBodyBytes, .headers = 2 * kMaxHeaderBytes},
                 &NodeServer::handle, this);
 }
 
@@ -82,10 +82,10 @@ void NodeServer::handle(evhttp_request* request, void* self) {
 
 void NodeServer::attend(evhttp_request* request) {
   const std::string_view path = path_of(request);
-  if (header_bytes(request) > kMostHeaders) {
+  if (header_bytes(request) > kMaxHeaderBytes) {
     handler_.outside_request();
     return reply(request, 431, "Request Header Fields Too Large",
-                 fmt::format("headers over {} bytes are refused", kMostHeaders));
+                 fmt::format("headers over {} bytes are refused", kMaxHeaderBytes));
   }
   if (path == "/gossip") return gossip(request);
   handler_.outside_request();
@@ -105,8 +105,8 @@ void NodeServer::gossip(evhttp_request* request) {
   }
   const std::string_view body = body_of(request);
   const std::size_t first = std::min(body.find_first_not_of(" \t\r\n"), body.size());
-  const bool too_long = body.size() > kMostNumber && !body.substr(first).starts_with('{');
-  const std::optional<wire::Said> said = too_long ? std::nullopt : wire::read_body(body);
+  const bool too_long = body.size() > kMaxPlainBodyBytes && !body.substr(first).starts_with('{');
+  const std::optional<wire::Body> said = too_long ? std::nullopt : wire::read_body(body);
   const Answer answer = handler_.hear(id_, said, header_of(request, kTicketHeader));
   switch (answer.kind) {
     case Answer::Kind::learned:
@@ -119,13 +119,13 @@ void NodeServer::gossip(evhttp_request* request) {
     case Answer::Kind::full:
       return reply(request, 507, "Insufficient Storage",
                    fmt::format("this cluster takes at most {} versions, and at most {} in one message",
-                               kMaxVersions, kMostTold));
+                               kMaxVersions, kMaxNewVersions));
     case Answer::Kind::retired:
       return reply(request, 409, "Conflict", "this ticket names no message that is on its way");
     case Answer::Kind::wrong:
       if (too_long)
         return reply(request, 413, "Payload Too Large",
-                     fmt::format("a plain version has at most {} bytes", kMostNumber));
+                     fmt::format("a plain version has at most {} bytes", kMaxPlainBodyBytes));
       return reply(
           request, 400, "Bad Request",
           "the body must be a version, a decimal number from 1 to 2^63-1, or JSON such as {\"tells\": [7]}");

@@ -47,7 +47,7 @@ class NodeHandler {
 
   /// `node` received a message. `said` is empty if the body was not a valid message. `ticket` is the
   /// request's ticket header. It is empty for most outside clients, but they may also make one up.
-  virtual Answer hear(NodeId node, const std::optional<wire::Said>& said, std::string_view ticket) = 0;
+  virtual Answer hear(NodeId node, const std::optional<wire::Body>& said, std::string_view ticket) = 0;
 
   /// The node received any other request. Only outside clients send those.
   virtual void outside_request() = 0;
@@ -68,11 +68,11 @@ class NodeHandler {
 
 /// The most bytes of a message's body: as JSON, and as a plain version. One JSON message may carry all that
 /// clients ever wrote (measure::State::kMostBytes).
-inline constexpr std::size_t kMostJson = std::size_t{2} << 20;
-inline constexpr std::size_t kMostNumber = 1024;
+inline constexpr std::size_t kMaxJsonBodyBytes = std::size_t{2} << 20;
+inline constexpr std::size_t kMaxPlainBodyBytes = 1024;
 
 /// How many versions one message of an outside client may tell.
-inline constexpr Version kMostTold = 10'000;
+inline constexpr Version kMaxNewVersions = 10'000;
 
 class NodeServer {
  public:

@@ -29,7 +29,7 @@ measure::Outcome run_event_by_event(const scenario::Scenario& scenario, engine::
     const std::span<engine::Event> due = engine.take(engine.end());
     if (due.empty()) break;
     interrupted = pulse.interrupted(due.size(), progress);
-    engine.happen(due.front().at, due);
+    engine.apply_events(due.front().at, due);
   }
   observer.progress(engine.progress());
   return engine.finish(interrupted);

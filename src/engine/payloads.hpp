@@ -18,7 +18,7 @@ namespace hearsay::engine {
 ///   then kMaxVersions numbers   the answer "I held that version already", for each version
 ///   then kMaxVersions numbers   the answer "I did not hold that version"
 ///   all others                  a text that is kept here, as long as it has users
-class Sayings {
+class Payloads {
  public:
   static bool is_version(Content what) { return what < kMaxVersions; }
   static bool is_text(Content what) { return what >= kTexts; }
@@ -27,7 +27,7 @@ class Sayings {
   static Content answer(Slot version, bool held) { return (held ? kHeld : kLacked) + version; }
 
   /// Keeps a text for one user, and returns its number. The text of an answer also keeps its question.
-  Content keep(protocol::Saying text, Content question = kNothing) {
+  Content keep(protocol::Payload text, Content question = kNothing) {
     const bool is_empty = text.tells.empty() && text.holds.empty() && text.wants.empty();
     if (question == kNothing && is_empty && text.transport == protocol::Transport::any) return kNothing;
     use(question);
@@ -67,7 +67,7 @@ class Sayings {
 
   std::span<const Slot> told(Slot&&) const = delete;
 
-  protocol::Saying read(Content what) const {
+  protocol::Payload read(Content what) const {
     if (is_version(what)) return {.tells = Versions(what)};
     if (what >= kTexts) return text(what).text;
     if (what >= kHeld && what < kLacked) return {.holds = Versions(question(what))};
@@ -88,7 +88,7 @@ class Sayings {
   static constexpr Content kTexts = kLacked + kMaxVersions;
 
   struct Text {
-    protocol::Saying text = {};
+    protocol::Payload text = {};
     std::vector<Slot> told = {};  // the versions in text.tells
     Content question = kNothing;
   };
