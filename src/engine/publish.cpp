@@ -119,7 +119,7 @@ void Engine::write_next(Version version, Tick due) {
 }
 
 Slot Engine::write(Version version, NodeId node, std::vector<Entry> entries, Tick due) {
-  const Stamp last = ledger_.state().latest(node, ledger_.holding());
+  const Stamp last = ledger_.state().latest(node);
   const auto clock = static_cast<Tick>(nodes_.local_time(node, due));
   const Stamp stamp =
       clock > last.time ? Stamp{clock, 0, version} : Stamp{last.time, last.count + 1, version};

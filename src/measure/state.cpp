@@ -32,10 +32,12 @@ bool State::add(Slot version, std::shared_ptr<const Write> write, Tick at) {
   bool wins = true;
   for (const Entry& entry : write->entries) {
     std::vector<Written>& writes = keys_[entry.key].writes;
-    const auto place = std::ranges::upper_bound(writes, write->stamp, {}, &Written::stamp);
+    const auto place = std::ranges::upper_bound(writes, std::pair(write->stamp, version), {}, &Written::rank);
     wins = wins && place == writes.end();
     bytes_ += bytes_of(entry.key) + (entry.value ? bytes_of(*entry.value) : 0);
-    writes.insert(place, {write->stamp, version, at, &entry});
+    const Tick first = place == writes.end() ? at : std::min(at, place->first_published);
+    auto older = writes.insert(place, {write->stamp, version, first, &entry});
+    while (older != writes.begin() && (--older)->first_published > at) older->first_published = at;
   }
   beaten_ += wins ? 0 : 1;
   bytes_ += 100;  // for its stamp
@@ -48,17 +50,18 @@ const std::shared_ptr<const Write>& State::write(Slot version) const {
   return version < writes_.size() ? writes_[version] : none;
 }
 
-Stamp State::latest(NodeId node, const Holds& holds) const {
-  Stamp latest;
-  for (Slot version = 0; version < writes_.size(); ++version)
-    if (writes_[version] != nullptr && latest < writes_[version]->stamp && holds(version, node))
-      latest = writes_[version]->stamp;
-  return latest;
+/// Returns the index of a version among the writes of a key. Most often, it is the last one.
+std::size_t State::position(const Key& key, Slot version) const {
+  if (key.writes.back().version == version) return key.writes.size() - 1;
+  const std::pair rank(writes_[version]->stamp, version);
+  return static_cast<std::size_t>(std::ranges::lower_bound(key.writes, rank, {}, &Written::rank) -
+                                  key.writes.begin());
 }
 
 /// Null: the node holds no version that writes the key.
 const State::Written* State::served(const Key& key, NodeId node, const Holds& holds) const {
-  for (std::size_t i = key.writes.size(); i-- > 0;)
+  if (key.newest.empty() || !key.newest[node]) return nullptr;
+  for (std::size_t i = position(key, *key.newest[node]) + 1; i-- > 0;)
     if (holds(key.writes[i].version, node)) return &key.writes[i];
   return nullptr;
 }
@@ -93,11 +96,16 @@ std::vector<Slot> State::learn(Slot version, NodeId node, Tick at, const Holds& 
   std::vector<Slot> older;
   const std::shared_ptr<const Write>& write = this->write(version);
   if (write == nullptr) return older;
+  latest_.resize(nodes_);
+  latest_[node] = std::max(latest_[node], write->stamp);
+  const std::pair rank(write->stamp, version);
   for (const Entry& entry : write->entries) {
     Key& key = keys_.find(entry.key)->second;
-    if (key.since.empty()) key.since.resize(nodes_);
+    key.since.resize(nodes_);
+    key.newest.resize(nodes_);
     const Written* const before = served(key, node, holds);
-    if (before != nullptr && write->stamp < before->stamp) continue;
+    if (before != nullptr && rank < before->rank()) continue;
+    key.newest[node] = version;
     const auto first =
         before == nullptr ? key.writes.begin() : key.writes.begin() + (before - key.writes.data());
     for (auto each = first; each->version != version; ++each) older.push_back(each->version);
@@ -110,10 +118,15 @@ std::vector<Slot> State::learn(Slot version, NodeId node, Tick at, const Holds& 
 
 /// When the first version that is newer than what a node serves was published.
 Tick State::overwritten(const Key& key, const Written* served) {
-  Tick first = kNever;
   const std::size_t next = served == nullptr ? 0 : static_cast<std::size_t>(served - key.writes.data()) + 1;
-  for (std::size_t i = next; i < key.writes.size(); ++i) first = std::min(first, key.writes[i].at);
-  return first;
+  return next < key.writes.size() ? key.writes[next].first_published : kNever;
+}
+
+void State::wipe(NodeId node, Tick at, const Holds& holds) {
+  end_service(node, at, holds, staleness_);
+  if (!latest_.empty()) latest_[node] = {};
+  for (auto& [name, key] : keys_)
+    if (!key.newest.empty()) key.newest[node].reset();
 }
 
 void State::serve(NodeId node, bool serves, Tick at) {

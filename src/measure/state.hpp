@@ -42,8 +42,8 @@ class State {
   /// What a version carries; null: nothing.
   const std::shared_ptr<const Write>& write(Slot version) const;
 
-  /// The greatest stamp of all versions that the node holds.
-  Stamp latest(NodeId node, const Holds& holds) const;
+  /// The greatest stamp that the node has learned since its last `wipe`.
+  Stamp latest(NodeId node) const { return node < latest_.size() ? latest_[node] : Stamp{}; }
 
   /// The value that a node serves for a key, or nothing if the key is deleted or was never written. `values`:
   /// all keys that a node serves, with their values.
@@ -60,7 +60,7 @@ class State {
   void serve(NodeId node, bool serves, Tick at);
 
   /// The node is about to forget all that it holds.
-  void wipe(NodeId node, Tick at, const Holds& holds) { end_service(node, at, holds, staleness_); }
+  void wipe(NodeId node, Tick at, const Holds& holds);
 
   /// The first keys, at most `most`, for which nodes serve different values at `at`.
   std::vector<Apart> apart(Tick at, const Holds& holds, std::size_t most = SIZE_MAX) const;
@@ -72,14 +72,19 @@ class State {
   struct Written {
     Stamp stamp;
     Slot version;
-    Tick at;
+    Tick first_published;  // The earliest time at which this write or a greater one was published.
     const Entry* entry;
+
+    /// Two stamps are equal only if a write was altered on its way.
+    std::pair<Stamp, Slot> rank() const { return {stamp, version}; }
   };
   struct Key {
-    std::vector<Written> writes = {};  // the greatest stamp last
-    std::vector<Tick> since = {};      // by node: since when it serves its present value
+    std::vector<Written> writes = {};              // the greatest stamp last
+    std::vector<Tick> since = {};                  // by node: since when it serves its present value
+    std::vector<std::optional<Slot>> newest = {};  // by node: it holds no greater write than this one
   };
 
+  std::size_t position(const Key& key, Slot version) const;
   const Written* served(const Key& key, NodeId node, const Holds& holds) const;
   static const std::string* seen(const Written* served);  // what a client sees; null: no value
   static Tick overwritten(const Key& key, const Written* served);
@@ -90,6 +95,7 @@ class State {
   NodeId nodes_;
   std::vector<std::shared_ptr<const Write>> writes_;  // by version
   std::map<std::string, Key, std::less<>> keys_;
+  std::vector<Stamp> latest_;  // by node
   // When a node served nothing. Looked up only, never iterated.
   std::unordered_map<NodeId, std::vector<std::pair<Tick, Tick>>> outages_;
   std::vector<Duration> staleness_;  // of each value that a node no longer serves
