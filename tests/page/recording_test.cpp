@@ -105,6 +105,14 @@ TEST(Recording, HasEveryVersionAsTheRunEndedIt) {
   }
 }
 
+TEST(Recording, HasTheQuantilesOfCommitLatency) {
+  const Shown shown(split(20));
+  const Json& quantiles = shown.recording["commit_latency_us"];
+  EXPECT_EQ(quantiles["p50"], measure::latency(measure::summarize(shown.outcome), 0.5).value_or(-1));
+  EXPECT_TRUE(quantiles["p99"].is_null()) << "it falls on a lost version";
+  EXPECT_EQ(shown.recording["runs"], 1);
+}
+
 /// The page explains a loss by the same messages as the run does, even if there are too many to draw them
 /// all.
 TEST(Recording, CountsTheMessagesThatWouldHaveSavedAVersion) {

@@ -176,3 +176,21 @@ test('among more versions than there is room for, the worst of each place is sho
   await columns.click({ position: { x: lost, y: 100 } });
   await says(page, 'h2', 'never received version 16');
 });
+
+test('a failure stands out, and the latency names its runs', async () => {
+  const expectations = [{ that: 'commit_rate >= 99%', verdict: 'fail', why: '90%' }];
+  const commit_latency_us = { p50: 643_000, p90: 900_000, p99: null };
+  const page = await openReport({ ...lossy, verdict: 'fail', expectations, runs: 166, commit_latency_us });
+  await says(page, '#verdict:visible', 'Failed: commit_rate >= 99% (90%).');
+  await says(page, '#summary', 'Commit latency in all 166 runs: p50 643 ms, p90 900 ms, p99 lost.');
+  const [verdict, summary] = await page
+    .locator('#verdict, #summary')
+    .evaluateAll((all) =>
+      all
+        .map((each) => getComputedStyle(each))
+        .map(({ color, fontSize }) => ({ color, size: parseFloat(fontSize) })),
+    );
+  assert.notEqual(verdict.color, summary.color);
+  assert.ok(verdict.size > summary.size);
+  assert.deepEqual(await barriers(page), []);
+});

@@ -238,7 +238,7 @@ test('a version that all nodes heard too late is lost, and nobody missed it', ()
 test('the commit latency counts lost versions as infinitely late', () => {
   assert.match(
     summary(run({ commit_latency_us: { p50: 412, p90: 1_234_000, p99: null } })),
-    /^Commit latency since the start: p50 0.412 ms, p90 1.23 s, p99 lost\./,
+    /^Commit latency: p50 0.412 ms, p90 1.23 s, p99 lost\./,
   );
   assert.doesNotMatch(summary(run({ commit_latency_us: null })), /latency/);
 });

@@ -13,7 +13,8 @@ interface Recording {
   commit: 'all' | 'alive';
   interval_us: number;
   deadline_us: number;
-  commit_latency_us?: Record<string, number | null> | null; // only live; a null quantile falls on a lost version
+  commit_latency_us?: Record<string, number | null> | null; // a null quantile falls on a lost version
+  runs?: number; // how many runs the verdict and the latency cover; not live
   duration_us: number;
   gossip: { protocol: string; parameters: Record<string, string | number> } | null;
   tick_us: number;

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "faults/played.hpp"
+#include "measure/commit_latencies.hpp"
 #include "results/page/objects.hpp"
 #include "results/page/traffic.hpp"
 #include "results/report/notes_text.hpp"
@@ -70,6 +71,17 @@ Json version_objects(const Outcome& run, const Recorder& recorder, const Scale& 
   return all;
 }
 
+/// Null if no version is committed or lost. A quantile that falls on a lost version is null.
+Json latency_object(const measure::Summary& summary) {
+  Json all;
+  if (summary.latencies.empty()) return all;
+  for (const auto& [name, share] : measure::kLatencyFigures) {
+    const std::optional<Duration> time = measure::latency(summary, share);
+    all[std::string(name)] = time ? Json(*time) : Json();
+  }
+  return all;
+}
+
 Json judged_object(const verdict::Judged& judged) {
   return {{"that", judged.that}, {"verdict", verdict::to_string(judged.verdict)}, {"why", judged.why}};
 }
@@ -119,6 +131,8 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   for (const scenario::Fault& fault : scenario.faults) faults.push_back({fault});
   Json recording = about(scenario, run.world, run.duration, scale.tick);
   recording["verdict"] = verdict::to_string(judged.judgement.verdict);
+  recording["runs"] = judged.outcome.runs;
+  recording["commit_latency_us"] = latency_object(measure::summarize(judged.outcome));
   recording["interrupted"] = run.interrupted;
   recording["expectations"] = report::array_of(judged.judgement.expectations, judged_object);
   recording["reasons"] = judged.judgement.reasons;

@@ -23,7 +23,8 @@ struct Remedy {
       {};  ///< the share of versions that commit with this change under other seeds, if known
 };
 
-/// The recording of one finished run. `judged` has the verdict to show, which may be on more runs.
+/// The recording of one finished run. `judged` has the verdict and the latency to show, which may be of more
+/// runs.
 std::string recording_of(const report::Result& judged, const measure::Outcome& run, const Recorder& recorder,
                          const std::vector<Remedy>& remedies);
 

@@ -135,8 +135,8 @@ export function writesSentence({ lives }) {
   return `Of two values of a key, the later one wins${some}.`;
 }
 
-/** The commit latency of a running cluster, with three digits as in the terminal. @param {Run} run */
-export function latencySentence({ commit_latency_us: quantiles }) {
+/** The commit latency, with three digits as in the terminal. @param {Run} run */
+export function latencySentence({ commit_latency_us: quantiles, live, runs = 1 }) {
   if (!quantiles) return '';
   const shown = ['p50', 'p90', 'p99'].map((name) => {
     const us = quantiles[name];
@@ -144,7 +144,8 @@ export function latencySentence({ commit_latency_us: quantiles }) {
     const ms = Number(us.toPrecision(3)) / 1000;
     return `${name} ${ms < 100 ? `${ms} ms` : duration(ms)}`;
   });
-  return `Commit latency since the start: ${shown.join(', ')}.`;
+  const scope = live ? ' since the start' : runs > 1 ? ` in all ${digits(runs)} runs` : '';
+  return `Commit latency${scope}: ${shown.join(', ')}.`;
 }
 
 /** @param {Run} run */
@@ -153,14 +154,7 @@ export function summary(run) {
   const reads =
     run.traffic && 'A version counts for a node from when a read shows it there, up to its deadline.';
   const versions = cutSentence(run) && `${versionsSentence(run)}.`;
-  const about = [
-    versions,
-    gossip,
-    reads,
-    writesSentence(run),
-    verdictSentence(run),
-    interruptionSentence(run),
-  ];
+  const about = [versions, gossip, reads, writesSentence(run), interruptionSentence(run)];
   return `${latencySentence(run)}\n${about.filter(Boolean).join(' ')}`.trim();
 }
 

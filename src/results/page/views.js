@@ -13,6 +13,7 @@ import { capital, counted } from './text.js';
 import { listenToTools, showTools } from './tools.js';
 import { journalOf } from './traffic.js';
 import { showUsage } from './usage.js';
+import { showVerdict } from './words.js';
 
 const members = { spells: /** @type {Spell[][][]} */ ([]), time: 0 };
 const usage = { node: 0 };
@@ -117,7 +118,8 @@ export function showView() {
     messages: whole,
   }[view];
   byId('headline').textContent = finding ? finding.title : all;
-  byId('summary').textContent = finding ? `${capital(finding.text)}.` : verdictSentence(run);
+  byId('summary').textContent = finding ? `${capital(finding.text)}.` : '';
+  showVerdict(finding ? '' : verdictSentence(run));
   if (view === 'members') showBeliefs(run, members.spells, members.time, finding);
   else if (view === 'usage') showUsage(run, usage.node, chooseUsageOf, finding);
   else redraw();

@@ -3,7 +3,7 @@
 import { lookOf, markElement } from './canvas.js';
 import { byId, make, refill } from './dom.js';
 import { groupsAt, keysOf, lifeOfKey, serves } from './keys.js';
-import { headline, summary } from './sentences.js';
+import { headline, summary, verdictSentence } from './sentences.js';
 import { choose, chooseNode, showLife, stage } from './stage.js';
 import { storyOf, wayTo } from './story.js';
 import { capital, counted, digits, duration, shortened } from './text.js';
@@ -21,9 +21,18 @@ export function showHeading() {
   byId('name').textContent = shortened(run.name, 80) + world;
   document.title = `${run.name} – Hearsay`;
   byId('headline').textContent = headline(run);
+  showVerdict(verdictSentence(run));
   byId('summary').textContent = summary(run);
   refill(byId('lost'), ...lostNumbers(run));
   refill(byId('keys'), ...keyNames(run));
+}
+
+/** Shows a sentence in the style of the verdict. An empty one takes no room. @param {string} sentence */
+export function showVerdict(sentence) {
+  const line = byId('verdict');
+  line.textContent = sentence;
+  line.className = stage.run.verdict ?? '';
+  line.hidden = !sentence;
 }
 
 /** @param {Run} run */
