@@ -165,3 +165,11 @@ test('a run that is judged only shows', async (t) => {
   await says(page, 'h1', /reached/);
   assert.equal(await page.getByRole('button', { name: 'Publish now' }).count(), 0);
 });
+
+test('a committed version is not on its way, although nodes still forward it', async (t) => {
+  const { address } = await startCluster(t, [...QUIET.slice(0, -2), ...PATIENT]);
+  const page = await openLive(address);
+  await press(page, 'Publish now');
+  await says(page, '#story', /^Version 1 reached everyone in .*Nodes may still forward it/);
+  await says(page, 'h1', 'One version reached all 12 nodes');
+});

@@ -247,6 +247,8 @@ TEST(Feed, ShowsAVersionBeforeItSettles) {
   const Json open = Json::parse(feed.status({}))["open"];
   EXPECT_EQ(open["version"], 5);
   EXPECT_EQ(open["published_us"], outcome.versions[4].published);
+  EXPECT_FALSE(feed.has_news(outcome.versions[4], false, 0));
+  EXPECT_EQ(Json::parse(feed.status({}))["open"]["committed_us"], outcome.versions[4].committed);
   for (const measure::VersionRecord& record : outcome.versions) feed.has_news(record, true, kMinute);
   EXPECT_TRUE(Json::parse(feed.status({}))["open"].is_null());
 }

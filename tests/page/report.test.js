@@ -194,3 +194,8 @@ test('a failure stands out, and the latency names its runs', async () => {
   assert.ok(verdict.size > summary.size);
   assert.deepEqual(await barriers(page), []);
 });
+
+test('the number of a lost version does not read as a count', async () => {
+  const page = await openReport({ ...lossy, versions: lossy.versions.slice(0, 16) });
+  await says(page, '#lost', /^One version lost:#16$/);
+});

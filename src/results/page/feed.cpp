@@ -46,7 +46,11 @@ void Feed::replace_faults(const std::vector<scenario::Fault>& faults, Tick now) 
 
 bool Feed::has_news(const VersionRecord& record, bool settled, Tick now) {
   if (record.write != nullptr) return writes_have_news(record, now);
-  if (!settled) return false;
+  if (!settled) {
+    commits_[record.version] = record.committed;
+    return false;
+  }
+  commits_.erase(record.version);
   finished_.emplace_back(record, recorder_.take(record.version));
   if (finished_.size() > kMostVersions) finished_.pop_front();
   return true;
@@ -109,8 +113,12 @@ const Spread* Feed::watch(Tick now) {
 
 std::string Feed::status(const Now& now) {
   Json open;
-  if (const Spread* spread = watch(now.at))
-    open = version_object({.version = spread->version, .published = spread->published}, *spread, {kTick});
+  if (const Spread* spread = watch(now.at)) {
+    VersionRecord record = {.version = spread->version, .published = spread->published};
+    if (const auto commit = commits_.find(record.version); commit != commits_.end())
+      record.committed = commit->second;
+    open = version_object(record, *spread, {kTick});
+  }
   Json wiped = Json::array();
   for (const auto& [node, wipe] : recorder_.wipes())
     if (wipe.at != kNever) wiped.push_back({wipe.at, node});

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -42,7 +43,7 @@ class Feed {
   /// The JSON of that version.
   std::string version(const measure::VersionRecord& record) const;
 
-  /// It includes a recent version that is still on its way.
+  /// It includes a recent version that has not settled, with its commit if `has_news` has seen one.
   std::string status(const Now& now);
 
   /// The JSON that a new page loads first. It includes the last versions.
@@ -69,7 +70,8 @@ class Feed {
   std::vector<ShownFault> faults_;  // in the order of their evidence
   std::deque<std::pair<measure::VersionRecord, Spread>> finished_;
   std::vector<Written> written_;
-  Version watched_ = 0;  // the open version that statuses show
+  std::map<Version, Tick> commits_;  // of the versions that have not settled; kNever: none yet
+  Version watched_ = 0;              // the open version that statuses show
 };
 
 }  // namespace hearsay::page

@@ -66,6 +66,10 @@ export function lifeOf(run, version) {
   return life;
 }
 
+/** A version stays open after its commit while nodes still forward it. @param {Life} life */
+export const isCommitted = (life) =>
+  life.end === 'committed' || (life.end === 'open' && life.committed < Infinity);
+
 /** Who heard first, second, … and when. @param {number[]} learned */
 function orderOf(learned) {
   const order = [...learned.keys()].sort((a, b) => learned[a] - learned[b] || a - b);

@@ -1,7 +1,7 @@
 // How a run went, in sentences made from its data.
 
 import { servedSentence } from './keys.js';
-import { END, isOpen, knowing, knows, nodesOff } from './recording.js';
+import { END, isCommitted, isOpen, knowing, knows, nodesOff } from './recording.js';
 import { axisTime, capital, counted, digits, duration, inWords, spaced, times } from './text.js';
 
 /**
@@ -39,10 +39,11 @@ export const headline = (run) => cutSentence(run) || versionsSentence(run);
 
 /** @param {Run} run */
 function versionsSentence(run) {
-  const over = run.lives.filter((life) => life.end !== 'open');
-  if (!run.lives.length) return run.live ? 'No version yet' : 'No version was published';
-  if (!over.length) return `${capital(counted(run.lives.length, 'version'))} on the way`;
-  const committed = over.filter((life) => life.end === 'committed').length;
+  const lives = !run.lives.length && run.open ? [run.open] : run.lives;
+  const over = lives.filter((life) => life.end === 'lost' || isCommitted(life));
+  if (!lives.length) return run.live ? 'No version yet' : 'No version was published';
+  if (!over.length) return `${capital(counted(lives.length, 'version'))} on the way`;
+  const committed = over.filter(isCommitted).length;
   if (over.length === 1) return headlineOfOne(run, over[0]);
   const all = run.live ? `the last ${digits(over.length)} versions` : `${digits(over.length)} versions`;
   if (committed === 0)
@@ -56,7 +57,7 @@ function versionsSentence(run) {
 
 /** @param {Run} run @param {Life} life */
 function headlineOfOne(run, life) {
-  if (life.end === 'committed') return `One version reached ${audience(run)} in ${duration(life.committed)}`;
+  if (isCommitted(life)) return `One version reached ${audience(run)} in ${duration(life.committed)}`;
   if (!life.reached) return 'The only version reached no node';
   return life.missed
     ? `The only version missed ${digits(life.missed)} of ${digits(run.nodes)} nodes`
@@ -185,7 +186,7 @@ export function momentSentence(run, life, moment) {
 /** What became of a version, for screen readers. @param {Run} run @param {Life} life */
 export function fate(run, life) {
   const reached = `reached ${digits(life.reached * run.weight)} of ${digits(run.nodes)} nodes`;
-  if (life.end === 'committed') return `version ${life.id}, committed after ${duration(life.committed)}`;
+  if (isCommitted(life)) return `version ${life.id}, committed after ${duration(life.committed)}`;
   if (life.end === 'open') return `version ${life.id}, on the way, ${reached}`;
   return `version ${life.id}, lost, ${life.reached ? reached : 'reached no node'}`;
 }

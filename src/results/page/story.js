@@ -1,6 +1,6 @@
 // Explains what happened to a version or a node. The text contains faults as objects, to be shown in colour.
 
-import { END, knows, nodesOff } from './recording.js';
+import { END, isCommitted, knowing, knows, nodesOff } from './recording.js';
 import { absence, everyone } from './sentences.js';
 import { capital, counted, digits, duration, inWords, listed, shortened } from './text.js';
 
@@ -29,7 +29,7 @@ function wroteWhat({ write, order, reached }) {
 /** @param {Run} run @param {Life} life @param {number} node @returns {Story} */
 function storyOfLife(run, life, node) {
   if (node >= 0 && node < life.from.length) return storyOfNode(run, life, node);
-  if (life.end === 'committed') return storyOfSuccess(run, life);
+  if (isCommitted(life)) return storyOfSuccess(run, life);
   if (life.end === 'open') return storyOfOpen(run, life);
   if (!life.reached) return storyOfNoEntry(run, life);
   if (!life.missed) return storyOfDelay(run, life);
@@ -42,9 +42,10 @@ function storyOfSuccess(run, life) {
   const who = run.nodes === 1 ? 'its node' : everyone(life);
   const each = Math.round(life.sent / run.nodes);
   const perNode = each > 1 && run.nodes > 1 ? `, ${digits(each)} a node` : '';
+  const sent = `${digits(life.sent)} ${life.sent === 1 ? 'message' : 'messages'}${perNode}.`;
   return {
     title: `Version ${life.id} reached ${who} in ${duration(life.committed)}`,
-    text: [`${digits(life.sent)} ${life.sent === 1 ? 'message' : 'messages'}${perNode}.`],
+    text: [life.end === 'open' ? 'Nodes may still forward it.' : sent],
     way: life.from.length ? life.order[life.reached - 1] : -1,
   };
 }
@@ -52,8 +53,10 @@ function storyOfSuccess(run, life) {
 /** @param {Run} run @param {Life} life @returns {Story} */
 function storyOfOpen(run, life) {
   const reached = `${digits(life.reached * run.weight)} of ${digits(run.nodes)} nodes`;
+  const forgot = life.reached - knowing(life, END);
+  const but = forgot ? `, but ${inWords(forgot)} lost it again` : '';
   if (run.live)
-    return { title: `Version ${life.id} is on its way`, text: [`It has reached ${reached}.`], way: -1 };
+    return { title: `Version ${life.id} is on its way`, text: [`It has reached ${reached}${but}.`], way: -1 };
   const text = [`It had reached ${reached} when the run ended.`];
   return { title: `Version ${life.id} was on its way`, text, way: -1 };
 }

@@ -8,7 +8,7 @@ import { choose, chooseNode, showLife, stage } from './stage.js';
 import { storyOf, wayTo } from './story.js';
 import { capital, counted, digits, duration, shortened } from './text.js';
 
-const MOST_NUMBERS = 12; // of lost versions, above the page
+const MOST_NUMBERS = 8; // of lost versions, above the page
 const MOST_KEYS = 8;
 const MOST_NAMES = 8; // of nodes that serve one value
 const MOST_STEPS = 10; // of what a node served
@@ -42,11 +42,18 @@ function lostNumbers({ lives, live }) {
   const near = lost.findIndex((life) => life.id >= (stage.life?.id ?? 0));
   const seen = around(lost, live || near < 0 ? lost.length : near, MOST_NUMBERS);
   const buttons = seen.map((life) =>
-    pick(`lost-${life.id}`, `Lost version ${life.id}`, String(life.id), life === stage.life, () =>
+    pick(`lost-${life.id}`, `Lost version ${life.id}`, `#${life.id}`, life === stage.life, () =>
       choose(life),
     ),
   );
-  return [make('span', {}, 'Lost'), ...buttons, ...ofAll(lost, seen)];
+  return [
+    make(
+      'span',
+      {},
+      `${capital(counted(lost.length, 'version'))} lost${lost.length > seen.length ? ', such as' : ':'}`,
+    ),
+    ...buttons,
+  ];
 }
 
 /** @param {Run} run */
