@@ -93,7 +93,7 @@ TEST_F(AsTheFileSays, ARandomKillHitsANodeThatRuns_AndNamesIt) {
 
 TEST_F(AsTheFileSays, AResultTellsWhatAKillCost) {
   EXPECT_THAT(told_of("{ kind = 'kill', nodes = 3, at = '5.9s', restart_after = '10ms' }"),
-              HasSubstr("node 3 lacks 5\n"));
+              ContainsRegex("node 3 lacks 5[ \n]+versions\n"));
   EXPECT_THAT(told_of("{ name = 'nap', kind = 'kill', nodes = 3, at = '0.9s', restart_after = '600ms', state "
                       "= 'keep' }, { kind = 'drop', to = 3, probability = 1, for = '1.9s' }"),
               HasSubstr("node 3 was down for a while (fault \"nap\")"));

@@ -2,11 +2,14 @@
 
 #include <gmock/gmock.h>
 
+#include <regex>
+
 #include "tests/cli/servers.hpp"
 
 namespace hearsay::cli {
 namespace {
 
+using ::testing::ContainsRegex;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
@@ -41,6 +44,16 @@ TEST_F(MeasuredLoss, AChartSaysWhatTheLossOfAllMessagesHides) {
   EXPECT_THAT(chart(fault("death", "kill", "nodes = 3\nat = '0s'")), HasSubstr("Nodes that are down count"));
   EXPECT_THAT(chart(fault("echo", "duplicate", "probability = 1")), HasSubstr("adds duplicates"));
   EXPECT_THAT(chart(fault("noise", "corrupt", "probability = 0.5")), HasSubstr("corrupts messages"));
+}
+
+TEST_F(MeasuredLoss, AChartRelatesTheSettingOfARowToItsAxis) {
+  const std::string svg = command("compare", "extends = '" HEARSAY_SCENARIOS "/quickstart.toml'\n",
+                                  {"--loss", "0,0.8", "--repeat", "20", "--svg", "-"})
+                              .out;
+  const std::string text = std::regex_replace(svg, std::regex("</text> <text[^>]*>"), " ");
+  EXPECT_THAT(text, ContainsRegex(R"(✗ loss=0\.8 \(8[34]\..% measured in total\): commit_rate)"));
+  EXPECT_THAT(text, ContainsRegex(R"(With loss=0\.8 \(8[34]\..% measured in total\), restarted)"));
+  EXPECT_THAT(text, ContainsRegex("summed over 20 runs: node 5 lacks [0-9]+ versions"));
 }
 
 TEST_F(MeasuredLoss, ADeadNodeIsNotTheOnlyCauseBesideAPartition) {

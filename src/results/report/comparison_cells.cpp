@@ -213,17 +213,20 @@ LossLegend loss_legend(const Comparison& comparison) {
   if (!comparison.rows.empty())
     for (const Setting& setting : comparison.rows.front().settings) keys.push_back(setting.key);
   LossLegend legend = loss_legend(scenarios, keys, total);
-  for (std::size_t i = 0; i < comparison.rows.size(); ++i)
-    if (const std::uint64_t lost = count_lost_to_down_nodes(comparison.rows[i].result.outcome); lost > 0) {
+  const auto place = [&](const Row& row) {
+    const bool has_scenario = comparison.by_scenario || row.settings.empty();
+    return printable(name_of_row(has_scenario ? scenario_of(comparison, row) : "", row.settings));
+  };
+  for (const Row& row : comparison.rows)
+    if (const std::uint64_t lost = count_lost_to_down_nodes(row.result.outcome); lost > 0) {
       legend.notes.push_back(
-          fmt::format("Nodes that are down count in the rate. In row {}, {} missed only such nodes.", i + 1,
-                      shown_count(lost, "version")));
+          fmt::format("Nodes that are down count in the rate. With {}, {} missed only such nodes.",
+                      place(row), shown_count(lost, "version")));
       break;
     }
-  for (std::size_t i = 0; i < comparison.rows.size(); ++i)
-    if (const std::string lacks = lacks_of_restarted_nodes(comparison.rows[i].result.outcome);
-        !lacks.empty()) {
-      legend.notes.push_back(fmt::format("In row {}, {}.", i + 1, lacks));
+  for (const Row& row : comparison.rows)
+    if (const std::string lacks = lacks_of_restarted_nodes(row.result.outcome); !lacks.empty()) {
+      legend.notes.push_back(fmt::format("With {}, {}.", place(row), lacks));
       break;
     }
   return legend;

@@ -165,17 +165,15 @@ std::uint64_t count_lost_to_down_nodes(const Outcome& outcome) {
 
 std::string lacks_of_restarted_nodes(const Outcome& outcome) {
   if (outcome.programs || outcome.restarted.named.empty()) return "";
-  const auto mean = [&](std::uint64_t count) {
-    return rounded_number(static_cast<double>(count) / outcome.runs);
-  };
   std::vector<std::string> parts;
   parts.reserve(outcome.restarted.named.size() + 1);
   for (const auto& [node, versions] : outcome.restarted.named)
-    parts.push_back(fmt::format("node {} lacks {}", node, mean(versions)));
+    parts.push_back(fmt::format("node {} lacks {}", node, shown_count(versions, "version")));
   if (outcome.restarted.of_others > 0)
-    parts.push_back(fmt::format("the others lack {} in all", mean(outcome.restarted.of_others)));
+    parts.push_back(fmt::format("the others lack {} in all", outcome.restarted.of_others));
   return fmt::format("restarted nodes still lack versions from before their restart{}: {}",
-                     outcome.runs > 1 ? ", in the mean of a run" : "", fmt::join(parts, ", "));
+                     outcome.runs > 1 ? fmt::format(", summed over {} runs", outcome.runs) : "",
+                     fmt::join(parts, ", "));
 }
 
 std::vector<std::string> lost_versions(const Outcome& outcome) {

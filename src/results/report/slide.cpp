@@ -106,6 +106,22 @@ std::string footnote_of(const LossLegend& loss, const std::vector<measure::Losse
   return text;
 }
 
+/// Notes name a row by its setting, and the axis by its measured loss. Adds that loss to each such setting.
+std::string with_measured_losses(const std::string& text, const Slide& slide) {
+  std::string all;
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t word_end = std::min(text.find(' ', at), text.size());
+    all.append(text, at, word_end - at);
+    const std::size_t end = all.find_last_not_of(".,:;)") + 1;
+    const std::string before = ' ' + all.substr(0, end);
+    for (const auto& [setting, loss] : slide.measured_losses)
+      if (before.ends_with(' ' + setting)) all.insert(end, fmt::format(" ({} measured in total)", loss));
+    all.append(text, word_end, 1);
+    at = word_end + 1;
+  }
+  return all;
+}
+
 /// "93% of versions reach all nodes at a loss of 0%; 42% do at 60%": the rates at both ends of the first
 /// line. If the values are words, the best and the worst rate.
 std::string ends_of(const Slide& slide, const std::string& key, const std::vector<std::string>& values,
@@ -277,7 +293,8 @@ Slide slide_of(const Comparison& comparison) {
   }
   slide.axis = labels.at(key).axis();
   slide.ticks = axis.ticks(labels.at(key));
-  slide.footnote = footnote_of(loss, all_losses);
+  for (const auto& [name, each] : labels) slide.measured_losses.merge(each.measured_losses());
+  slide.footnote = with_measured_losses(footnote_of(loss, all_losses), slide);
   if (slide.lines.empty()) {
     slide.headline = "Nothing was measured";
     return slide;
@@ -317,7 +334,8 @@ Slide slide_of(const Limit& limit) {
               .below = answer(limit) + " " + next_answer(limit),
               .axis = labels.axis(),
               .ticks = axis.ticks(labels),
-              .footnote = footnote_of(limit.loss, losses)};
+              .footnote = footnote_of(limit.loss, losses),
+              .measured_losses = labels.measured_losses()};
   if (limit.of_runs) slide.measures = "runs in which it holds";
   slide.lines.push_back({"", points_of(limit.rows, axis)});
   if (limit.next) {
@@ -339,7 +357,7 @@ Slide slide_of(const Limit& limit) {
 }
 
 void add_conclusion(const Conclusion& conclusion, Slide& slide) {
-  const std::string brief = brief_of(conclusion);
+  const std::string brief = with_measured_losses(brief_of(conclusion), slide);
   if (!conclusion.notes.empty() && conclusion.notes.front().level <= Note::Level::inconclusive)
     slide.alert = brief;
   else

@@ -3,6 +3,7 @@
 // A picture for a talk or a report: how rate and latency change along one key, with the result as its
 // headline.
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -56,6 +57,7 @@ struct Slide {
   bool has_rate = true;            ///< else it has only panels
   std::string footnote = {};       ///< It says what was dropped, and by which faults.
   std::string alert = {};          ///< A failure or an inconclusive result. It stands above the headline.
+  std::map<std::string, std::string> measured_losses = {};  ///< by setting: "68.0%" for "loss=60%"
 };
 
 Slide slide_of(const Comparison& comparison);

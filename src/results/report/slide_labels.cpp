@@ -46,6 +46,13 @@ std::string Labels::brief(const std::string& value, const measure::Losses& losse
   return unit == nullptr ? value : loss_cell(losses, *unit);
 }
 
+std::map<std::string, std::string> Labels::measured_losses() const {
+  std::map<std::string, std::string> all;
+  if (units_.empty() || is_aimed_) return all;
+  for (const auto& [value, losses] : rows_) all[name_of_row("", {{key_, value}})] = tick(value);
+  return all;
+}
+
 std::string loss_range(const std::vector<measure::Losses>& rows, const LossName& unit) {
   constexpr double kPoint = 0.01;
   std::map<double, const measure::Losses*> by_rate;

@@ -33,6 +33,9 @@ class Labels {
   /// Names one row after another one: "68.0%", "5".
   std::string brief(const std::string& value, const measure::Losses& losses) const;
 
+  /// Maps each setting that the chart shows only by its measured loss to that loss: "loss=60%" to "68.0%".
+  std::map<std::string, std::string> measured_losses() const;
+
  private:
   const LossName* unit_of_headline(const measure::Losses& losses) const;
 
