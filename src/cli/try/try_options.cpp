@@ -9,6 +9,7 @@
 #include "base/units.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
+#include "cli/input/unknown_word.hpp"
 #include "cli/print.hpp"
 #include "cli/try/described.hpp"
 #include "results/report/table.hpp"
@@ -73,6 +74,8 @@ std::string options_of(const TryOptions& options) {
 
 void complete_options(TryOptions& options, const CLI::App& command) {
   options.command = command.remaining();
+  if (const std::optional<std::string> unknown = unknown_word(*command.get_parent()))
+    throw InputError(*unknown);
   take_old_release(options);
   std::ranges::sort(options.only);  // Their order changes nothing, and must not keep shards apart.
   tried_command(options.command);
