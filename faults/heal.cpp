@@ -7,6 +7,7 @@
 #include "base/bits.hpp"
 #include "faults/kinds.hpp"
 #include "faults/restarts.hpp"
+#include "faults/wording.hpp"
 
 namespace hearsay::faults {
 namespace {
@@ -97,17 +98,28 @@ bool has_no_end(const scenario::Fault& fault) {
 
 namespace {
 
-bool is_endless_and_mild(const scenario::Fault& fault) {
-  if (!is_lasting(fault) || fault.window.length != kNever) return false;
+bool blocks_all(const scenario::Fault& fault) {
   const double probability = fault.has("probability")                   ? fault.get<double>("probability")
                              : fault.ramp && fault.ramps("probability") ? fault.ramp->to
                                                                         : 0;
   const bool destroys_all =
       probability >= 1 && !fault.limit && (fault.may_drop() || fault.effect == Effect::damages);
-  return !destroys_all && !kind_of(fault).blocks;
+  return destroys_all || kind_of(fault).blocks;
+}
+
+bool is_endless_and_mild(const scenario::Fault& fault) {
+  return is_lasting(fault) && fault.window.length == kNever && !blocks_all(fault);
 }
 
 }  // namespace
+
+bool still_cuts_off(const scenario::Fault& fault, const scenario::Scenario& scenario, Tick at) {
+  if (!is_lasting(fault) || (fault.window.every == 0 && !fault.window.open(at)) || !blocks_all(fault))
+    return false;
+  if (fault.effect == Effect::separates) return !cuts_without_splitting(fault, scenario);
+  using Chosen = scenario::Selector::Kind;
+  return !fault.spares_a_protocol() && (fault.from.kind == Chosen::all || fault.to.kind == Chosen::all);
+}
 
 bool is_steady(const scenario::Fault& fault, const scenario::Scenario& scenario) {
   Tick round_began = -1;

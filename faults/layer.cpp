@@ -201,7 +201,6 @@ bool Layer::judge(Batch& batch, std::size_t first_place) {
     if (hits == 0) continue;
     delayed |= rule->fault().delays();
     last_to_hit_ = rule->index();
-    hits_ += hits;
   }
   return delayed;
 }
@@ -222,11 +221,6 @@ void Layer::find_open(Tick at) {
 Tick Layer::open_until(Tick at) {
   find_open(at);
   return open_until_;
-}
-
-Tick Layer::open_since(Tick at) {
-  find_open(at);
-  return open_from_;
 }
 
 bool Layer::cuts(NodeId from, NodeId to, Tick at, bool with_error) {
@@ -318,19 +312,6 @@ Tick Layer::next_window(Tick at) const {
     if (!evidence_[find_evidence(fault.name)].off)
       next = std::min(next, Window(fault.window).change_after(at));
   return next;
-}
-
-Tick Layer::last_change(Tick at, bool open) const {
-  Tick last = kEver;
-  for (const scenario::Fault& fault : in_force_) {
-    const Window window(fault.window);
-    const Effect effect = kind_of(fault).known.effect;
-    const bool takes = effect == Effect::drops || effect == Effect::separates || effect == Effect::damages ||
-                       effect == Effect::resets;
-    if (!takes || evidence_[find_evidence(fault.name)].off) continue;
-    if (window.opening(at).has_value() == open) last = std::max(last, window.changed(at));
-  }
-  return last;
 }
 
 bool Layer::may_kill() const {

@@ -65,12 +65,6 @@ class Layer {
   /// The first instant after `at` at which the window of a fault on messages opens or closes.
   Tick open_until(Tick at);
 
-  /// The last instant, at `at` or before, at which such a window opened or closed; kEver: none did.
-  Tick open_since(Tick at);
-
-  /// How often faults hit messages so far.
-  std::uint64_t hits() const { return hits_; }
-
   /// The index in the evidence of the last fault that hit a message.
   std::size_t last_to_hit() const { return last_to_hit_; }
 
@@ -97,12 +91,6 @@ class Layer {
                           .fate = static_cast<Fate>(index + 1)});
     }
   }
-
-  /// Both look only at faults that drop or garble messages. `last_opened` returns the latest opening of a
-  /// fault that is open at `at`. `last_closed` returns the latest closing of a fault that is closed at `at`.
-  /// kEver: there is no such fault.
-  Tick last_opened(Tick at) const { return last_change(at, true); }
-  Tick last_closed(Tick at) const { return last_change(at, false); }
 
   /// Returns the lasting faults whose windows are open at `at`.
   std::set<Fate> lasting_at(Tick at) const;
@@ -138,7 +126,6 @@ class Layer {
 
  private:
   bool cuts(NodeId from, NodeId to, Tick at, bool with_error);
-  Tick last_change(Tick at, bool open) const;
   struct NodeRule {
     std::unique_ptr<NodeFault> fault;
     std::size_t index;            // its place in the evidence
@@ -171,7 +158,6 @@ class Layer {
   Tick open_from_ = kNever;
   Tick open_until_ = 0;
   std::vector<Open> open_;
-  std::uint64_t hits_ = 0;
   std::size_t last_to_hit_ = 0;
   Fate acting_ = kGoesOn;
   Effects effects_;

@@ -144,6 +144,11 @@ target_compile_features(example_node PRIVATE cxx_std_20)
 target_compile_definitions(${cli_tests} PRIVATE HEARSAY_EXAMPLE_NODE="$<TARGET_FILE:example_node>")
 add_dependencies(${cli_tests} hearsay example_node beacon)
 
+# A library that tampers with the sockets of live nodes.
+add_library(tamper MODULE cli/preload/tamper.cpp)
+target_compile_definitions(${cli_tests} PRIVATE HEARSAY_TAMPER="$<TARGET_FILE:tamper>")
+add_dependencies(${cli_tests} tamper)
+
 # Programs that the tests of the host run. No sanitizer may change their system calls.
 foreach(program cases confined ends)
   add_executable(host_${program} host/programs/${program}.cpp)

@@ -104,11 +104,20 @@ bool takes_colours(int descriptor) {
 }
 
 runner::Listener& progress_line(bool quiet) {
+  class Log final : public runner::Listener {
+    void notice(const std::string& line) override { tell(line + '\n'); }
+  };
   class Terminal final : public runner::Listener {
     void progress(const std::string& line) override { tell_progress(line); }
+    void notice(const std::string& line) override {
+      tell_progress("");
+      complain(line + '\n');
+    }
   };
+  static Log log;
   static Terminal terminal;
-  return quiet || !takes_escape_codes(STDERR_FILENO) ? runner::nobody() : terminal;
+  if (quiet || !takes_escape_codes(STDERR_FILENO)) return log;
+  return terminal;
 }
 
 std::size_t columns_of(int descriptor) {

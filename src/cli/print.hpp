@@ -43,7 +43,7 @@ bool takes_escape_codes(int descriptor);
 bool takes_colours(int descriptor);
 
 /// A listener that shows progress in one line, if stderr takes escape codes and unless `quiet`. An empty line
-/// erases it.
+/// erases it. Notices always go to stderr.
 runner::Listener& progress_line(bool quiet = false);
 
 /// How many columns a terminal has. Elsewhere, as many as $COLUMNS says, or 80.

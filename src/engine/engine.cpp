@@ -35,8 +35,7 @@ Engine::Engine(const scenario::Scenario& scenario, const World& world, Observer&
       coins_(scenario.seed, "coins"),
       rounds_(scenario.seed, "rounds"),
       draws_of_writes_(scenario.seed, "writes") {
-  if (world.lag != nullptr && scenario.publish.versions != scenario::kEndless)
-    lateness_.emplace(scenario.cluster.nodes, scenario.publish.deadline, *world.lag);
+  if (world.slack > 0) slack_.emplace(scenario.cluster.nodes, world.slack);
   ledger_.tell(events_);
   network_.faults().ask([this](Slot version, NodeId node) { return ledger_.holds(version, node); });
   for (NodeId node = 0; node < scenario.cluster.nodes; ++node) start(node);
@@ -80,6 +79,7 @@ void Engine::finish_instant() {
   publishing_.clear();
   ring_timers();  // timers of writers that send at once
   if (may_end_versions()) end_versions();
+  if (gap_) find_next_gap();
 }
 
 /// Faults act on nodes, and release messages that have waited long enough. The clock may show a later time
@@ -101,9 +101,6 @@ void Engine::act(Tick due) {
 /// Call this when all changes of nodes that were due at `due` or before are made.
 void Engine::acted(Tick due) {
   retime();
-  for (const auto [what, node] : changes_)
-    if (lateness_ && what != NodeChange::What::attention)
-      lateness_->node(node, what == NodeChange::What::up, due);
   ledger_.commit_due(now_);
   if (heal_ <= due) ledger_.healed(std::exchange(heal_, kNever));
   // A node that went down may have ended any unsettled version. Learnings of this instant still count.
@@ -173,10 +170,10 @@ bool Engine::may_converge() const {
   return scenario::asks_convergence(scenario_) && !ledger_.state().apart(now_, ledger_.holding(), 1).empty();
 }
 
-/// The version's deadline, plus extra time if a late machine may have delayed its commit.
+/// The version's deadline, plus the slack by which the machine may have delayed its commit.
 Tick Engine::last_chance(Slot version) {
-  const bool more = lateness_ && !ledger_.committed(version);
-  return ledger_.deadline(version) + (more ? lateness_->grace(version) : 0);
+  const bool more = slack_ && !ledger_.committed(version);
+  return ledger_.deadline(version) + (more ? slack_->with_next_hop(version) : 0);
 }
 
 void Engine::pass_deadline(Slot version) {
@@ -202,7 +199,7 @@ bool Engine::is_over(Slot version) {
 
 void Engine::end_versions() {
   if (!ledger_.state().empty())
-    for (const Slot version : ledger_.commit_due(now_)) maybe_over_.push_back(version);
+    for (const Slot version : ledger_.commit_overtaken(now_)) maybe_over_.push_back(version);
   for (const Slot version : maybe_over_) {
     if (!Payloads::is_version(version) || ledger_.settled(version) || !is_over(version)) continue;
     ledger_.settle(version, now_);
@@ -216,9 +213,7 @@ void Engine::end_versions() {
 }
 
 std::uint64_t Engine::messages_here() {
-  const auto counted = [](const Event& event) {
-    return event.kind == Event::Kind::message && !event.is_free && !event.cut;
-  };
+  const auto counted = [](const Event& event) { return event.is_in_flight(); };
   std::uint64_t messages = queue_.take_if(counted).size() + network_.faults().holds().size();
   for (NodeId node = 0; node < scenario_.cluster.nodes; ++node)
     inbox_.clear(node, [&](const Event& waiting) { messages += counted(waiting) ? 1 : 0; });
@@ -226,9 +221,14 @@ std::uint64_t Engine::messages_here() {
 }
 
 measure::Outcome Engine::finish(bool interrupted) {
+  if (measured_) return with_repairs(close(ledger_, interrupted));
+  return close(ledger_, interrupted);
+}
+
+measure::Outcome Engine::close(measure::Ledger& ledger, bool interrupted) const {
   const Tick now = interrupted || has_sockets_ || done() ? now_ : end_;
-  measure::Outcome outcome = engine::finish(scenario_, network_, ledger_, now, interrupted);
-  if (lateness_) lateness_->note(outcome, ledger_);
+  measure::Outcome outcome = engine::finish(scenario_, network_, ledger, now, interrupted);
+  if (slack_) slack_->add_to(outcome, ledger);
   if (controlled_ || has_node_timers_ || !ledger_.state().empty()) outcome.unit = measure::Unit::run;
   return outcome;
 }

@@ -21,6 +21,7 @@
 #include "engine/event.hpp"
 #include "engine/finish.hpp"
 #include "engine/holdings.hpp"
+#include "engine/hop_slack.hpp"
 #include "engine/inbox.hpp"
 #include "engine/network.hpp"
 #include "engine/nodes.hpp"
@@ -31,7 +32,6 @@
 #include "engine/queue.hpp"
 #include "engine/timers.hpp"
 #include "faults/node_control.hpp"
-#include "measure/lateness.hpp"
 #include "measure/ledger.hpp"
 #include "scenario/scenario.hpp"
 
@@ -55,11 +55,19 @@ class Engine final : private faults::NodeControl {
   void apply_events(Tick now, std::span<Event> due);
 
   /// Whether all versions are published, and each is committed or lost. If recovery or convergence is
-  /// expected, the faults must also have healed, and nothing may be left to wait for.
+  /// expected, the faults must also have healed, and nothing may be left to wait for. After `start_repair`:
+  /// whether the nodes have caught up.
   bool done() const {
+    if (measured_) return !gap_;
     return published_ == scenario_.publish.versions && ledger_.settled() && heal_ == kNever &&
            !may_recover() && !may_converge();
   }
+
+  /// Call this when the run is done. Returns true if it goes on, so that nodes can catch up: see repair.cpp.
+  bool start_repair();
+
+  /// The instant of the last events.
+  Tick now() const { return now_; }
 
   /// The last instant of the run.
   Tick end() const { return end_; }
@@ -80,8 +88,19 @@ class Engine final : private faults::NodeControl {
     bool known = false;  ///< the node already held all versions in the message
     bool heard = true;   ///< false: a fault drops the response
     protocol::Payload payload = {};
+    std::optional<Event> answer = {};  ///< The sender awaits this. Pass it to `receive_response`.
   };
   const Reply& reply() const { return reply_; }
+
+  /// A node now handles a request. It acts on `body`, whatever the message was sent with, and rejects a
+  /// request without a valid one. Afterwards, `reply` has the response. The timers that the node sets for new
+  /// versions count from `transfer_time` before `now`.
+  void receive_request(Tick now, Event request, std::optional<protocol::Payload> body,
+                       Duration transfer_time = 0);
+
+  /// The sender of `request` has read the response. It acts on `body` when `answer` is due. Set `answer.cut`
+  /// if no response came.
+  void receive_response(Tick now, const Event& request, Event answer, std::optional<protocol::Payload> body);
 
   /// What faults did to a node in the last events that happened.
   struct NodeChange {
@@ -96,6 +115,12 @@ class Engine final : private faults::NodeControl {
   /// Frees a cut message that the world has sent. Do not pass this message to `apply_events`.
   void forget(const Event& message) { payloads_.drop(message.what); }
 
+  /// Whether a timer may do something else if its node has heard a message before.
+  bool timers_depend_on_messages() const { return protocol_->uses_answers; }
+
+  /// A peer has told this foreign version, so nobody has written it.
+  void mark_unpublished(Slot version) { ledger_.unpublished(version); }
+
   const Nodes& nodes() const { return nodes_; }
   const Payloads& payloads() const { return payloads_; }
   const measure::Ledger& ledger() const { return ledger_; }
@@ -106,9 +131,9 @@ class Engine final : private faults::NodeControl {
 
   // For clients and users outside of the cluster:
 
-  /// Returns the index of a version. A new version enters the run now, and carries `write`. Returns nothing
-  /// if the run has no room for a new version.
-  std::optional<Slot> admit(Version version, Tick now, std::shared_ptr<const Write> write = {});
+  /// A version that the scenario has not published enters the run, even if another one has its number.
+  /// Returns nothing if the run has no room for it.
+  std::optional<Slot> open_foreign(Version version, Tick now, std::shared_ptr<const Write> write = {});
 
   /// An outside client writes an entry at a node that is up. Returns the version that carries the entry, or
   /// nothing if the run has no room for it.
@@ -157,15 +182,24 @@ class Engine final : private faults::NodeControl {
   void decide(const Event* question = nullptr);
   void note_sent(const Batch& batch);
   void leave(Batch& batch, const Event* question = nullptr);
+  Event& add_message(Tick due, bool is_answer);
   void leave_late(Batch& held);
   void arrive(const Event& message);
   void take_in(const Event& message);
+  void end_try(const Event& message, bool fails);
   void answer_ended(Content answer);
   void read(const Event& message);
   void answer(const Event& message);
   void answer_freely(const Event& question, Content what);
   void learn(const Learning& learning);
   void hear_answer(const Event& answer);
+
+  // receive.cpp: what comes from a socket
+  void replace_content(Event& message, Content received);
+
+  // repair.cpp: nodes catch up after the measurement
+  void find_next_gap();
+  measure::Outcome with_repairs(const measure::Outcome& repaired);
 
   // publish.cpp: how versions enter
   static std::vector<NodeId> writers_of(const scenario::Scenario& scenario);
@@ -194,6 +228,7 @@ class Engine final : private faults::NodeControl {
   Tick last_chance(Slot version);
   bool may_end_versions() const { return !maybe_over_.empty() || !ledger_.state().empty(); }
   void end_versions();
+  measure::Outcome close(measure::Ledger& ledger, bool interrupted) const;
 
   // node_faults.cpp: what faults do to nodes
   bool is_up(NodeId node) const override { return nodes_.is_up(node); }
@@ -242,8 +277,10 @@ class Engine final : private faults::NodeControl {
   Payloads payloads_;
   measure::Ledger ledger_;
   Holdings holdings_;
-  std::optional<measure::Lateness> lateness_;  // only in a world that may be late
-  Tick heal_;                                  // when all faults have healed: see heal_of
+  std::optional<HopSlack> slack_;             // only in a world with slack
+  std::optional<measure::Outcome> measured_;  // the outcome at `start_repair`
+  std::optional<measure::Ledger::Gap> gap_;   // the repair waits for this
+  Tick heal_;                                 // when all faults have healed: see heal_of
 
   std::uint64_t published_ = 0;
   Version last_version_ = 0;  // the number of the version published last
@@ -256,6 +293,8 @@ class Engine final : private faults::NodeControl {
   Key draws_of_writes_;
   Batch batch_;
   Reply reply_;
+  Duration transfer_time_ = 0;  // of the request that a node handles
+  bool is_in_request_ = false;  // an answer goes into `reply_`, and not into the queue
   std::vector<NodeChange> changes_;
   std::vector<Learning> learnings_;   // this and the lists below are for one instant
   std::size_t learnings_before_ = 0;  // how many of them came before the message that a node reads

@@ -38,6 +38,9 @@ struct Event {
   bool attended : 1 = false;   ///< it has already waited until the node could handle it
   bool is_try : 1 = false;     ///< the initiator tries again if nobody answers it
 
+  /// Whether the ledger counts it as a message in flight.
+  bool is_in_flight() const { return kind == Kind::message && !is_free && (!cut || is_answer); }
+
   Tick left() const { return at - travel; }
 };
 

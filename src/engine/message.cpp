@@ -82,11 +82,7 @@ void Engine::decide(const Event* question) {
 
 void Engine::note_sent(const Batch& batch) {
   const Content what = batch.what();
-  const std::span<const Slot> told = payloads_.told(what);
-  faults::Layer& faults = network_.faults();
-  ledger_.sent(batch, told);
-  if (lateness_)
-    lateness_->sent(batch, told, faults.hits(), faults.open_since(now_), faults.last_opened(now_));
+  ledger_.sent(batch, payloads_.told(what));
   if (batch.marked()) remind();
 }
 
@@ -107,7 +103,7 @@ void Engine::leave(Batch& batch, const Event* question) {
     if (!goes_on && !cut) continue;
     payloads_.use(batch.what());
     if (goes_on && (marks & kHeldBack) != 0) continue;
-    Event& message = queue_.add(now_ + batch.delay()[i]);
+    Event& message = add_message(now_ + batch.delay()[i], question != nullptr);
     message = {.at = now_ + batch.delay()[i],
                .node = batch.to()[i],
                .from = batch.from()[i],
@@ -123,6 +119,11 @@ void Engine::leave(Batch& batch, const Event* question) {
                .is_answer = question != nullptr,
                .is_try = is_try && goes_on};
   }
+}
+
+/// The answer to a request travels in its response, and enters the queue only when the sender has read that.
+Event& Engine::add_message(Tick due, bool is_answer) {
+  return is_answer && is_in_request_ ? reply_.answer.emplace() : queue_.add(due);
 }
 
 /// A message that a fault held leaves.
@@ -142,22 +143,6 @@ void Engine::arrive(const Event& message) {
     inbox_.put(message.node, now_, message);
 }
 
-/// The node handles and answers the message of an outside client at once.
-void Engine::receive_external(Tick now, NodeId node, const protocol::Payload& said) {
-  said.tells.for_each([&](Slot version) {
-    if (!ledger_.holds(version, node)) ledger_.meddled(version);
-  });
-  Event message = {.at = now,
-                   .node = node,
-                   .from = kInitiator,
-                   .what = payloads_.keep(said),
-                   .kind = Event::Kind::message,
-                   .answered = true,
-                   .is_free = true,
-                   .attended = true};
-  apply_events(now, {&message, 1});
-}
-
 // ---- 4. The node takes the message in, and answers. It learns nothing until step 5.
 
 void Engine::take_in(const Event& message) {
@@ -165,15 +150,17 @@ void Engine::take_in(const Event& message) {
   const bool fails = !nodes_.is_up(message.node) || message.cut;
   if (!message.is_free) ledger_.arrived({now_, message.from, message.node, fails, message.garbled}, told);
   if (!fails && !message.garbled) read(message);
-  if (fails && lateness_) lateness_->refused(told, message.node, now_);
-  if (message.is_try) {
-    const bool heard = !message.unheard && !network_.faults().cuts(message.node, kInitiator, now_);
-    if (fails || message.garbled || !heard) fail_try(message.what);
-  }
+  if (message.is_try) end_try(message, fails);
   for (const Slot version : told)
     if (ledger_.in_flight(version) == 0) maybe_over_.push_back(version);
   if (message.is_answer) answer_ended(message.what);
   payloads_.drop(message.what);
+}
+
+/// The initiator tries again unless it hears that a node has taken its message.
+void Engine::end_try(const Event& message, bool fails) {
+  const bool heard = !message.unheard && !network_.faults().cuts(message.node, kInitiator, now_);
+  if (fails || message.garbled || !heard) fail_try(message.what);
 }
 
 /// Call this when an answer has arrived or failed. The versions that its question told may be over now.
@@ -184,19 +171,12 @@ void Engine::answer_ended(Content answer) {
 }
 
 void Engine::read(const Event& message) {
-  reply_.known = true;
-  reply_.heard = !message.unheard;
-  if (has_sockets_) reply_.payload = {};
   learnings_before_ = learnings_.size();
-  for (const Slot version : payloads_.told(message.what)) {
-    if (!ledger_.holds(version, message.node)) {
+  for (const Slot version : payloads_.told(message.what))
+    if (!ledger_.holds(version, message.node))
       learnings_.push_back({version, message.node, message.from, message.left()});
-      reply_.known = false;
-    } else if (lateness_) {
-      lateness_->told_again(version, message.node, now_);
-    }
-  }
   if (!message.is_answer) {
+    reply_.known = learnings_.size() == learnings_before_;
     if (protocol_->uses_answers || message.answered) answer(message);
   } else if (message.downs == static_cast<std::uint16_t>(downs_[message.node])) {
     payloads_.use(message.what);
@@ -208,16 +188,11 @@ void Engine::answer(const Event& message) {
   const Cause cause = {.node = message.node, .at = now_, .name = message.number};
   ActingNode node(*this, cause);
   const protocol::Payload said = payloads_.read(message.what);
-  // These versions count as told again: the node would ask for any that it lacked, unless nodes only pull.
-  if (lateness_ && !(scenario_.gossip.has("direction") && scenario_.gossip.is("direction", "pull")))
-    said.holds.for_each([&](Slot version) {
-      if (ledger_.holds(version, message.node)) lateness_->told_again(version, message.node, now_);
-    });
   protocol::Payload answer = protocol_->hear(node, message.from, said);
   if (!message.answered) return;
   if (!said.wants.empty()) answer.tells = answer.tells | (said.wants & node.held());
   const bool is_free = answer.tells.empty() && answer.wants.empty();
-  if (is_free && Payloads::is_version(message.what))
+  if (is_free && Payloads::is_version(message.what) && !has_sockets_)
     return answer_freely(message, Payloads::answer(message.what, reply_.known));
   for (const Slot version : payloads_.told(message.what))
     if (ledger_.holds(version, message.node)) answer.holds.add(version);
@@ -242,15 +217,15 @@ void Engine::answer_freely(const Event& question, Content what) {
   reply_.heard = latency.has_value();
   if (!latency) return;
   payloads_.use(what);
-  queue_.push({.at = now_ + *latency,
-               .node = question.from,
-               .from = question.node,
-               .what = what,
-               .number = question.number,
-               .downs = question.downs,
-               .kind = Event::Kind::message,
-               .is_answer = true,
-               .is_free = true});
+  add_message(now_ + *latency, true) = {.at = now_ + *latency,
+                                        .node = question.from,
+                                        .from = question.node,
+                                        .what = what,
+                                        .number = question.number,
+                                        .downs = question.downs,
+                                        .kind = Event::Kind::message,
+                                        .is_answer = true,
+                                        .is_free = true};
 }
 
 // ---- 5. The ledger notes what the nodes learned. Then they hear the answers to what they sent.
@@ -260,9 +235,9 @@ void Engine::learn(const Learning& learning) {
   if (ledger_.holds(version, node)) return;  // two messages of this instant told it
   const bool commits = ledger_.learned(version, node, now_, from, left);
   holdings_.learned(version, node);
-  if (lateness_) lateness_->learned(version, node, from, now_, network_.faults().last_closed(now_));
-  observer_.learned(ledger_.version(version), now_, ledger_.holders(version), commits);
-  ActingNode me(*this, {.node = node, .at = now_, .version = version});
+  if (slack_ && now_ <= ledger_.complete(version)) slack_->learned(version, node, from);
+  if (!measured_) observer_.learned(ledger_.version(version), now_, ledger_.holders(version), commits);
+  ActingNode me(*this, {.node = node, .at = now_ - transfer_time_, .version = version});
   protocol_->learned(me, version);
   if (commits) maybe_over_.push_back(version);
 }

@@ -9,7 +9,6 @@
 #include "base/random_duration.hpp"
 #include "faults/layer.hpp"
 #include "faults/selection.hpp"
-#include "measure/lag_meter.hpp"
 #include "measure/outcome.hpp"
 #include "scenario/scenario.hpp"
 
@@ -23,8 +22,8 @@ struct World {
   Duration least_latency = 0;
   /// Messages go over real connections, and outside clients may send and ask for any version at any time.
   bool has_sockets = false;
-  /// Knows how late the machine is. Null: this world is never late.
-  const measure::LagMeter* lag = nullptr;
+  /// The most that the machine can add to the time of a message. It is 0 if that is nothing, or has no limit.
+  Duration slack = 0;
 };
 
 /// What lies between sender and receiver: the latency of links, and the faults.

@@ -19,7 +19,9 @@ struct Progress {
   std::uint64_t committed = 0;
   std::uint64_t sent = 0;
   std::uint64_t in_flight = 0;
-  Duration lag = 0;  ///< the longest time by which the machine was late so far
+  Duration lag = 0;            ///< the longest time by which the machine was late so far
+  Duration waited = 0;         ///< how long the clock has waited for the machine
+  bool is_overloaded = false;  ///< the clock has stood still for most of the last seconds
 };
 
 /// Watches a run, and may end it. All calls come on the thread of the run, except `recall`.

@@ -74,6 +74,13 @@ class Payloads {
     return {};
   }
 
+  /// Copies what a body does not say: the kind of packet that the message stands for, and its tag.
+  void copy_envelope(Content from, protocol::Payload& to) const {
+    if (!is_text(from)) return;
+    to.transport = text(from).text.transport;
+    to.tag = text(from).text.tag;
+  }
+
   /// What was said in the message that `answer` answers.
   Content question(Content answer) const {
     if (answer == kNothing) return kNothing;

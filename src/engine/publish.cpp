@@ -59,6 +59,7 @@ Slot Engine::open(Version version, Tick due, std::shared_ptr<const Write> write)
   network_.faults().unsettled();
   network_.faults().opened(slot, version);
   timers_.open();
+  if (slack_) slack_->opened();
   end_ = std::max(end_, ledger_.deadline(slot));
   queue_.push({.at = ledger_.deadline(slot) + 1, .what = slot, .kind = Event::Kind::deadline});
   tell({.at = now_, .kind = measure::Event::Kind::publish, .version = version});
@@ -72,8 +73,7 @@ bool Engine::has_room() const {
   return ledger_.opened() + to_come < kMaxVersions && !ledger_.state().full();
 }
 
-std::optional<Slot> Engine::admit(Version version, Tick now, std::shared_ptr<const Write> write) {
-  if (const auto slot = ledger_.find(version)) return slot;
+std::optional<Slot> Engine::open_foreign(Version version, Tick now, std::shared_ptr<const Write> write) {
   if (!has_room()) return std::nullopt;
   now_ = now;
   const Slot slot = open(version, now, std::move(write));

@@ -4,21 +4,14 @@
 #include <bit>
 #include <cmath>
 #include <cstddef>
-#include <numeric>
 
 namespace hearsay::measure {
 
-void LagMeter::add(Duration late, std::uint64_t times) {
+void LagMeter::add(Duration late) {
   late = std::max<Duration>(late, 0);
-  counts_[bucket(static_cast<std::uint64_t>(late))] += times;
-  total_ += times;
+  ++counts_[bucket(static_cast<std::uint64_t>(late))];
+  ++total_;
   max_ = std::max(max_, late);
-}
-
-std::uint64_t LagMeter::up_to(Duration late) const {
-  const auto end =
-      counts_.begin() + static_cast<std::ptrdiff_t>(bucket(static_cast<std::uint64_t>(late))) + 1;
-  return std::accumulate(counts_.begin(), end, std::uint64_t{0});
 }
 
 Lag LagMeter::lag() const { return {quantile(0.5), quantile(0.99), max_}; }

@@ -13,10 +13,7 @@ namespace hearsay::measure {
 class LagMeter {
  public:
   /// Something happened `late` after it was due; negative counts as 0.
-  void add(Duration late, std::uint64_t times = 1);
-
-  /// How many of the added values are at most `late`. May include values that are up to 1.6 % greater.
-  std::uint64_t up_to(Duration late) const;
+  void add(Duration late);
 
   Lag lag() const;
   Duration max() const { return max_; }

@@ -98,10 +98,13 @@ bool Ledger::learned(Slot slot, NodeId node, Tick at, NodeId from, Tick left) {
 /// Notes it if a node that lacks a version now holds what overwrote it.
 void Ledger::overtake(Slot slot, NodeId node, Tick at) {
   Entry& entry = entries_[slot];
-  if (entry.held.empty() || !entry.lacked_by(node) || !state_.overtook(slot, node, holding())) return;
+  const auto holds_published = [this](Slot other, NodeId holder) {
+    return holds(other, holder) && !entries_[other].unpublished;
+  };
+  if (entry.held.empty() || !entry.lacked_by(node) || !state_.overtook(slot, node, holds_published)) return;
   if (entry.overtaken.empty()) entry.overtaken = Bits(nodes_);
   entry.overtaken.set(node);
-  if (must_hold(node)) --entry.lacking;
+  if (must_hold(node) && --entry.lacking == 0) overtaken_.push_back(slot);
   if (!is_up(node) || !recovery_.counts(slot)) return;
   recovery_.hold(1);
   recovery_.look(at);
@@ -179,6 +182,22 @@ NodeId Ledger::lacking_nodes(const Entry& entry) const {
   return lacking;
 }
 
+std::optional<Ledger::Gap> Ledger::find_gap(Gap from) const {
+  const auto has_source = [this](const Entry& entry) {
+    if (entry.holders > nodes_ - up_) return true;
+    for (NodeId node = 0; node < nodes_; ++node)
+      if (is_up(node) && entry.held.test(node)) return true;
+    return false;
+  };
+  for (Gap gap = from; gap.version < opened(); gap = {gap.version + 1, 0}) {
+    const Entry& entry = entries_[gap.version];
+    if (entry.lacking == 0 || entry.record.foreign || entry.held.empty() || !has_source(entry)) continue;
+    for (; gap.node < nodes_; ++gap.node)
+      if (is_up(gap.node) && entry.lacked_by(gap.node)) return gap;
+  }
+  return std::nullopt;
+}
+
 void Ledger::healed(Tick at, std::optional<Slot> before) {
   recovery_.heal(at, before.value_or(opened()));
   for (const Slot slot : unreleased_)
@@ -188,10 +207,20 @@ void Ledger::healed(Tick at, std::optional<Slot> before) {
 
 std::vector<Slot> Ledger::commit_due(Tick at) {
   std::vector<Slot> committed;
+  overtaken_.clear();
   std::erase_if(unsettled_, [this](Slot slot) { return entries_[slot].settled; });
   for (const Slot slot : unsettled_)
     if (commit(entries_[slot], at)) committed.push_back(slot);
   if (up_ > 0) recovery_.look(at);
+  return committed;
+}
+
+std::vector<Slot> Ledger::commit_overtaken(Tick at) {
+  std::ranges::sort(overtaken_);
+  std::vector<Slot> committed;
+  for (const Slot slot : overtaken_)
+    if (commit(entries_[slot], at)) committed.push_back(slot);
+  overtaken_.clear();
   return committed;
 }
 

@@ -68,6 +68,9 @@ class Ledger {
   /// that lacked one may have gone down, or may have learned versions that overwrote it.
   std::vector<Slot> commit_due(Tick at);
 
+  /// The same for an instant in which nodes have only learned. It costs no time for the other versions.
+  std::vector<Slot> commit_overtaken(Tick at);
+
   /// Measures recovery from faults that begin at `begin`. `healed` will say when they have healed. Call this
   /// before a version is opened.
   void ask_recovery(Tick begin) { recovery_.ask(begin); }
@@ -84,6 +87,12 @@ class Ledger {
 
   /// Messages left their senders, each with its fate. They tell these versions.
   void sent(const Batch& batch, std::span<const Slot> told);
+
+  /// A message in flight tells other versions than those that it was sent with.
+  void altered(std::span<const Slot> sent, std::span<const Slot> received) {
+    for (const Slot slot : sent) --entries_[slot].in_flight;
+    for (const Slot slot : received) ++entries_[slot].in_flight;
+  }
 
   /// The receiver of a message took it in, or rejected it because it was garbled, or the message failed.
   /// `told`: the versions that the message tells.
@@ -106,6 +115,9 @@ class Ledger {
 
   /// An outside client published the version: nobody waits for it. Call this before it settles.
   void foreign(Slot slot);
+
+  /// Nobody has written this foreign version, so it commits no older one by overwriting its keys.
+  void unpublished(Slot slot) { entries_[slot].unpublished = true; }
 
   /// A node learned a version from an outside client.
   void meddled(Slot slot) {
@@ -131,6 +143,15 @@ class Ledger {
   bool holds(Slot slot, NodeId node) const {
     return slot < opened() && !entries_[slot].held.empty() && entries_[slot].held.test(node);
   }
+
+  /// A node that is up lacks a version of the scenario, and another node that is up holds it.
+  struct Gap {
+    Slot version = 0;
+    NodeId node = 0;
+  };
+
+  /// Returns the first gap from `from` on, in the order of versions and then of nodes.
+  std::optional<Gap> find_gap(Gap from) const;
 
   /// Who holds a version that is not released.
   const Bits& holders_of(Slot slot) const { return entries_[slot].held; }
@@ -184,6 +205,7 @@ class Ledger {
     Misses misses = {};
     bool settled = false;
     bool meddled = false;
+    bool unpublished = false;
 
     bool explains() const { return !settled && record.committed == kNever; }
     bool lacked_by(NodeId node) const {
@@ -219,6 +241,7 @@ class Ledger {
   std::unordered_map<Version, Slot> slots_;  // looked up only, never iterated
   std::vector<Slot> unsettled_;              // also versions that settled since commit_due
   std::vector<Slot> unreleased_;             // versions that are not released, in any order
+  std::vector<Slot> overtaken_;              // versions that an overtaking has completed in this instant
   Sparse<Life> lives_;
   Sparse<Slot> released_at_wipe_;  // how many versions were released when the node was last wiped
   Downtimes downtimes_{nodes_};

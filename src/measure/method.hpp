@@ -8,7 +8,8 @@ enum class Method {
   first = 1,   ///< the initiator never sent a version again; expectations judged the merged runs
   second = 2,  ///< coverage counted nodes when a version settled; a seed gave programs other runs
   third = 3,   ///< for programs, a later kill took commits back, and writes fell in step with their timers
-  present = 4,
+  fourth = 4,  ///< live latencies held the lag of the machine; a run ended before restarted nodes caught up
+  present = 5,
 };
 
 }  // namespace hearsay::measure

@@ -1,8 +1,6 @@
 #pragma once
 
-#include <array>
 #include <cstddef>
-#include <memory>
 #include <vector>
 
 #include "base/batch.hpp"
@@ -46,13 +44,13 @@ class Misses {
   struct List {
     static constexpr std::size_t kPiece = 256;
 
-    std::vector<std::unique_ptr<std::array<NodeId, kPiece>>> pieces;
+    std::vector<std::vector<NodeId>> pieces;
     std::size_t size = 0;
 
-    NodeId operator[](std::size_t i) const { return (*pieces[i / kPiece])[i % kPiece]; }
+    NodeId operator[](std::size_t i) const { return pieces[i / kPiece][i % kPiece]; }
     void add(NodeId node) {
-      if (size % kPiece == 0) pieces.push_back(std::make_unique_for_overwrite<std::array<NodeId, kPiece>>());
-      (*pieces.back())[size++ % kPiece] = node;
+      if (size++ % kPiece == 0) pieces.emplace_back().reserve(kPiece);
+      pieces.back().push_back(node);
     }
   };
 

@@ -238,8 +238,6 @@ void merge(Outcome& into, Outcome&& next) {
   into.meddled += next.meddled;
   for (const auto& [node, versions] : next.restarted.named) into.restarted.add(node, versions);
   into.restarted.of_others += next.restarted.of_others;
-  into.near_windows.sent += next.near_windows.sent;
-  into.near_windows.hit += next.near_windows.hit;
   into.runs += 1;
   into.added += next.added;
   into.duration += next.duration;
@@ -258,6 +256,8 @@ void merge(Outcome& into, Outcome&& next) {
   }
   into.learned_digest = fold(into.learned_digest, next.learned_digest);
   into.lag = worst(into.lag, next.lag);
+  if (into.clock && next.clock)
+    into.clock = {into.clock->waited + next.clock->waited, std::max(into.clock->slack, next.clock->slack)};
   merge(into.recovery, next.recovery);
   merge(into.served, std::move(next.served), into.runs - 1);
   merge(into.programs, std::move(next.programs), into.runs - 1);

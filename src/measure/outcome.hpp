@@ -61,8 +61,7 @@ struct VersionRecord {
   /// The share of the required nodes that hold it when the run ends. Records of older releases lack it.
   std::optional<double> coverage = {};
 
-  // These fields are for worlds in real time, where the machine may be late, and foreign clients may tell
-  // versions:
+  // These fields are for worlds in which times are not exact, or foreign clients may tell versions:
   Tick earliest = kNever;  ///< the earliest time at which it may have committed; kNever: not in time
   Tick latest = 0;         ///< the latest such time; 0: no later than it did; kNever: maybe not at all
   bool unsure = false;     ///< even if it is lost, it may have committed
@@ -154,6 +153,12 @@ struct Lag {
 /// The greater value of each figure. If one side is missing, returns the other.
 std::optional<Lag> worst(const std::optional<Lag>& a, const std::optional<Lag>& b);
 
+/// How the scenario clock of a live run dealt with the machine.
+struct ClockWait {
+  Duration waited = 0;  ///< The wall time for which the clock stood still. Merged runs have the sum.
+  Duration slack = 0;   ///< The most that the machine can have added to a latency.
+};
+
 /// The messages sent while a phase of the scenario was open.
 struct PhaseMessages {
   std::string name;
@@ -168,7 +173,7 @@ struct Recovery {
   Duration longest = 0;  ///< from when the faults healed until every node that was up held every version
                          ///< published before; kNever: it never did
   std::uint32_t unhealed = 0;  ///< runs that ended before their faults healed; `longest` ignores them
-  Duration late = 0;           ///< how much of `longest` a late machine may have caused
+  Duration late = 0;           ///< how much of `longest` may be an error of measurement
 };
 
 /// A key for which nodes that are up serve different values at the end of a run.
@@ -185,7 +190,7 @@ struct Served {
   std::vector<Apart> apart = {};
   Lag staleness = {};  ///< how long a node went on serving a value after a newer one was written; kNever: to
                        ///< the end. Merged runs keep the worst.
-  Duration late = 0;   ///< how much of `staleness` a late machine may have caused
+  Duration late = 0;   ///< how much of `staleness` may be an error of measurement
   std::uint64_t beaten = 0;  ///< how many writes lost against older ones, because the clocks of nodes differ
 };
 
@@ -332,7 +337,7 @@ struct Fact {
 };
 
 /// Messages that were sent just after the window of a fault opened or closed, or a node went down or came up.
-/// On a machine that is never late, they might have been sent before.
+/// On a machine that is never late, they might have been sent before. Only stores of schema 8 have them.
 struct NearWindows {
   std::uint64_t sent = 0;
   std::uint64_t hit = 0;  ///< how often faults hit them
@@ -381,6 +386,9 @@ struct Outcome {
   Digest learned_digest = {};             ///< who learned what in which life, no times
   std::optional<Lag> lag;                 ///< only of worlds in real time
   Shortfalls restarted = {};
+  std::optional<ClockWait> clock = {};  ///< Only if the clock waits for the machine.
+
+  Duration waited() const { return clock ? clock->waited : 0; }
 };
 
 /// The figures that text, JSON and verdicts give of an outcome's versions. Open versions count only in

@@ -105,6 +105,10 @@ void attach(Block before, const CheckTerms& terms, Comparison& work) {
     work.gaps.push_back(
         fmt::format("not compared, since that release measured them otherwise or not at all: {}{}",
                     fmt::join(left_out, ", "), work.against ? "" : "; --update renews the baseline"));
+  if (before.world == "live" && work.scenario.programs.command.empty() && !before.clock_waits)
+    work.gaps.push_back(fmt::format(
+        "the live runs of that earlier release may hold the machine's lag, which can hide a regression{}",
+        work.against ? "" : "; --update renews the baseline"));
   work.runs = std::min(work.runs, static_cast<std::uint32_t>(before.figures.runs()));
   work.before = std::move(before);
 }
@@ -123,7 +127,8 @@ baseline::Block block_of(const Comparison& work, const measure::Outcome& outcome
           .commit = commit_rule(work.scenario),
           .keys = std::move(keys),
           .figures = verdict::figures_of(work.scenario, outcome),
-          .time = time_of(outcome)};
+          .time = time_of(outcome),
+          .clock_waits = outcome.clock.has_value()};
 }
 
 void attach_baseline(const Baseline& baseline, const CheckTerms& terms, std::vector<Comparison>& all) {

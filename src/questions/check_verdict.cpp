@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/shown.hpp"
+#include "base/units.hpp"
 #include "questions/check_sides.hpp"
 #include "results/verdict/doubt.hpp"
 #include "results/verdict/results.hpp"
@@ -107,6 +108,12 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
     check.gaps.push_back(fmt::format("not compared, since the baseline lacks them: {}; --update adds them",
                                      fmt::join(lacking, ", ")));
   check.changes = changes_since(before, work.before->keys, check.result, error);
+  if (const auto median = before.pace.find("p50");
+      now.clock && median != before.pace.end() && now.clock->slack > median->second.latency / 10)
+    check.gaps.push_back(
+        fmt::format("the machine can add up to {} to these live latencies, so a smaller change may pass; "
+                    "--world sim is exact",
+                    format_duration(now.clock->slack)));
   if (asks_the_same(work.before->keys, work.keys))
     std::ranges::move(verdict::no_longer_judged(before, now), std::back_inserter(check.changes));
   if (work.scenario.programs.server && work.before->program != terms.program &&

@@ -31,6 +31,7 @@ report::Notes notes_of_batch(const scenario::Scenario& scenario, const measure::
 
 void add_batch(const scenario::Scenario& scenario, const measure::Outcome& batch, report::LimitRow& row) {
   row.runs += batch.runs;
+  row.clock_wait += batch.waited();
   measure::add(row.losses, report::losses_without_cuts(scenario, batch));
   measure::add(row.total_losses, measure::losses_of(batch, scenario.programs.server.has_value()));
   for (const measure::Evidence& fault : batch.faults)

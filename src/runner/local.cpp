@@ -39,6 +39,21 @@ class SignalRowWatch final : public RowWatch {
   RowWatch& watch_;
 };
 
+/// Calls `on_overload` while a run is far too much for the machine.
+class OverloadWatch final : public Forwarding<> {
+ public:
+  OverloadWatch(engine::Observer& next, std::function<void()> on_overload)
+      : Forwarding(next), on_overload_(std::move(on_overload)) {}
+
+  void progress(const engine::Progress& progress) override {
+    if (progress.is_overloaded) on_overload_();
+    next_.progress(progress);
+  }
+
+ private:
+  std::function<void()> on_overload_;
+};
+
 measure::Outcome run_in_its_world(const scenario::Scenario& scenario, engine::Observer& observer) {
   measure::Outcome outcome = world_named(scenario.world).run(scenario, observer);
   outcome.facts = verdict::facts_of(scenario, outcome);
@@ -48,8 +63,9 @@ measure::Outcome run_in_its_world(const scenario::Scenario& scenario, engine::Ob
 /// The runs of `run_each`.
 class Batch {
  public:
-  Batch(const std::vector<scenario::Scenario>& scenarios, const Take& take, Watch& watch)
+  Batch(const std::vector<scenario::Scenario>& scenarios, Run run, const Take& take, Watch& watch)
       : scenarios_(scenarios),
+        run_(std::move(run)),
         take_(take),
         watch_(watch),
         refused_(scenarios.size()),
@@ -108,7 +124,7 @@ class Batch {
                 });
     try {
       const Stopwatch stopwatch;
-      return {run_in_its_world(scenarios_[index], share), nullptr, stopwatch.passed()};
+      return {run_(scenarios_[index], share), nullptr, stopwatch.passed()};
     } catch (...) {
       return {std::nullopt, std::current_exception()};
     }
@@ -133,6 +149,7 @@ class Batch {
   }
 
   const std::vector<scenario::Scenario>& scenarios_;
+  Run run_;
   const Take& take_;
   Watch& watch_;
   std::vector<std::exception_ptr> refused_;  // why a scenario cannot start
@@ -147,6 +164,20 @@ class Batch {
 
 }  // namespace
 
+/// Adds the advice for an overloaded machine, once for all runs. Live runs never overlap.
+Run LocalRunner::advising(Run run) {
+  return [this, run = std::move(run)](const scenario::Scenario& scenario, engine::Observer& observer) {
+    if (scenario.world != "live") return run(scenario, observer);
+    OverloadWatch watch(observer, [&] {
+      if (!std::exchange(has_advised_, true))
+        listener_.notice(scenario.file +
+                         ": the machine cannot keep up with these live nodes, so the run takes several "
+                         "times as long. It goes on, but --world sim is much faster.");
+    });
+    return run(scenario, watch);
+  };
+}
+
 Runs LocalRunner::run(const Job& job, Watch& watch) {
   std::uint32_t threads = 1;
   try {
@@ -158,12 +189,12 @@ Runs LocalRunner::run(const Job& job, Watch& watch) {
   const Run world = noting_facts(world_named(job.scenario.world).run, job.scenario, job.runs);
   SignalWatch with_signals(watch);
   return run_all(job.scenario, job.enough ? job.most_runs : job.runs, threads,
-                 job.wrap ? job.wrap(world) : world, with_signals, job.enough);
+                 advising(job.wrap ? job.wrap(world) : world), with_signals, job.enough);
 }
 
 void LocalRunner::run_each(const std::vector<scenario::Scenario>& scenarios, const Take& take, Watch& watch) {
   SignalWatch with_signals(watch);
-  Batch(scenarios, take, with_signals).run(threads_, listener_);
+  Batch(scenarios, advising(run_in_its_world), take, with_signals).run(threads_, listener_);
 }
 
 void LocalRunner::run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
@@ -172,7 +203,8 @@ void LocalRunner::run_grid(const std::vector<const scenario::Scenario*>& rows, s
   for (const scenario::Scenario* row : rows)
     threads = jobs_for(*row, threads, {.runs = runs, .listener = &listener_});
   SignalRowWatch with_signals(watch);
-  if (const std::exception_ptr thrown = run_rows(rows, runs, threads, run_in_its_world, keep, with_signals))
+  if (const std::exception_ptr thrown =
+          run_rows(rows, runs, threads, advising(run_in_its_world), keep, with_signals))
     std::rethrow_exception(thrown);
 }
 

@@ -23,8 +23,11 @@ class LocalRunner final : public Runner {
   bool interrupted() override;
 
  private:
+  Run advising(Run run);
+
   std::uint32_t threads_;
   Listener& listener_;
+  bool has_advised_ = false;
 };
 
 }  // namespace hearsay::runner

@@ -43,8 +43,10 @@ Progress::Progress(Listener& listener, std::optional<Duration> limit, std::uint3
 
 void Progress::progress(const engine::Progress& progress) {
   if (runs_ > 1) return;
-  line_.say(fmt::format("{}{:.1f} s of at most {:.1f} s, {} versions published, {} committed, {} messages",
-                        what_, seconds(progress.now), seconds(progress.end), progress.published,
+  const std::string waited =
+      progress.waited < kSecond ? "" : fmt::format(" (and {:.1f} s waited)", seconds(progress.waited));
+  line_.say(fmt::format("{}{:.1f} s of at most {:.1f} s{}, {} versions published, {} committed, {} messages",
+                        what_, seconds(progress.now), seconds(progress.end), waited, progress.published,
                         progress.committed, progress.sent));
 }
 

@@ -37,6 +37,9 @@ class Listener {
 
   /// `line` replaces the line before it. An empty one says that this step of the work has ended.
   virtual void progress(const std::string& /*line*/) {}
+
+  /// A line that stays, and that must not wait for the result.
+  virtual void notice(const std::string& /*line*/) {}
 };
 
 /// A listener that ignores everything.

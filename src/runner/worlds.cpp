@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/check.hpp"
 #include "base/errors.hpp"
 #include "base/units.hpp"
@@ -63,7 +65,10 @@ std::string real_time_notice(const std::vector<const scenario::Scenario*>& scena
     return fmt::format("this runs the program up to {} times, about 100 times a minute\n", of_programs);
   if (longest == 0) return "";
   const Duration seconds = (longest + kSecond - 1) / kSecond;
-  return fmt::format("in real time: this takes up to {}\n", format_duration(seconds * kSecond));
+  const bool may_wait =
+      std::ranges::any_of(scenarios, [](const auto* each) { return each->world == "live"; });
+  return fmt::format("in real time: this takes up to {}{}\n", format_duration(seconds * kSecond),
+                     may_wait ? ", and longer if the clock must wait for the machine" : "");
 }
 
 }  // namespace hearsay::runner

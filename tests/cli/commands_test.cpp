@@ -183,7 +183,7 @@ TEST(Init, WritesAScenarioThatRuns) {
   EXPECT_THAT(init.out, HasSubstr(command));
   EXPECT_THAT(text_of(folder.path("scenario.toml")), HasSubstr(command));
   const Ended run = hearsay({"run", folder.path("scenario.toml"), "--json", "-"});
-  EXPECT_TRUE(passed(run)) << run.out << run.err;
+  EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
 }
 
 TEST(Init, OverridesNothingOfAPreset) {

@@ -232,6 +232,22 @@ TEST_F(OldFiles, ASweepInRealTimeContinuesWithoutAWorldOnTheCommandLine) {
   EXPECT_EQ(Json::parse(ended.out)[2]["world"], "live");
 }
 
+TEST_F(OldFiles, OnlyALiveBaselineOfAnEarlierReleaseMayHoldLag) {
+  for (const std::string name : {"live-3.json", "baseline-8.json"}) {
+    const Ended ended = here({"check", "short.toml", "--baseline", name});
+    EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
+    EXPECT_EQ(ended.out.find("may hold the machine's lag") != std::string::npos, name == "live-3.json");
+  }
+}
+
+TEST_F(OldFiles, AStoreKeepsTheWaitAndNamesItsRowsWithoutOne) {
+  EXPECT_GT(json_of({"report", "store-9.db"})[0]["clock_wait_ms"], 100);
+  EXPECT_THAT(here({"sweep", "short.toml", "--vary", "gossip.fanout=1,2,3", "--repeat", "2", "--store",
+                    "live-8.db", "--world=live"})
+                  .out,
+              AllOf(HasSubstr("measured 2 of 3 rows"), HasSubstr("may hold the machine's lag")));
+}
+
 TEST_F(OldFiles, ASearchOfShardsKeepsItsFailure) {
   const Json old = Json::parse(text("search-1.json"))["parts"][0];
   for (const char* from : {"search-1.json", "new.json"}) {

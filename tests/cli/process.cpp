@@ -16,7 +16,6 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
-#include <nlohmann/json.hpp>
 #include <sstream>
 #include <stdexcept>
 #include <system_error>
@@ -185,17 +184,6 @@ Ended Process::wait() {
 
 Ended hearsay(const std::vector<std::string>& arguments, const Surroundings& surroundings) {
   return Process(arguments, surroundings).wait();
-}
-
-bool passed(const Ended& ended) {
-  if (ended.exit_code != 2) return ended.exit_code == 0;
-  const auto result = nlohmann::json::parse(ended.out);
-  const auto good = [](const nlohmann::json& expectation) {
-    const auto why = expectation["why"].get<std::string>();
-    return expectation["verdict"] == "pass" ||
-           why.find("the machine was too slow to tell") != std::string::npos;
-  };
-  return result["reasons"].empty() && std::ranges::all_of(result["expectations"], good);
 }
 
 std::string quick(std::string_view more) {

@@ -103,9 +103,6 @@ class Process {
 /// Runs hearsay to its end.
 Ended hearsay(const std::vector<std::string>& arguments, const Surroundings& surroundings = {});
 
-/// Whether a run with its JSON on stdout passed, or was undecided only because the machine was too slow.
-bool passed(const Ended& ended);
-
 /// A short scenario that passes. `more` is TOML that is appended.
 std::string quick(std::string_view more = "");
 

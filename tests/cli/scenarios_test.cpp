@@ -58,7 +58,7 @@ class RealScenario : public ::testing::TestWithParam<std::string> {};
 
 TEST_P(RealScenario, Passes) {
   const Ended ended = hearsay(command_for(GetParam()));
-  ASSERT_TRUE(passed(ended)) << ended.err;
+  ASSERT_EQ(ended.exit_code, 0) << ended.err;
   expect_good_account(nlohmann::json::parse(ended.out));
 }
 

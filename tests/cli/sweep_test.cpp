@@ -75,8 +75,9 @@ nodes.members = { log = '^up (.+)', gone = '^down (.+)' }
 
   std::filesystem::remove(variables);
   EXPECT_EQ(hearsay({"report", store(), "--markdown=-"}).out, swept.out);
-  EXPECT_THAT(hearsay({"report", store(), "--csv=-"}).out,
-              ::testing::AllOf(HasSubstr(",failing_runs\r\n"), ::testing::EndsWith(",2\r\n")));
+  EXPECT_THAT(
+      hearsay({"report", store(), "--csv=-"}).out,
+      ::testing::AllOf(HasSubstr(",failing_runs,clock_wait_ms\r\n"), ::testing::EndsWith(",2,0\r\n")));
   EXPECT_EQ(hearsay({"run", folder_.path("it.toml")}).exit_code, 64);
 }
 

@@ -73,14 +73,31 @@ class AnyWorld {
     for (Event& message : messages) {
       message.cut = chance(20) || !engine_.nodes().is_up(message.node);
       message.attended = true;
-      engine_.apply_events(clock_, {&message, 1});
+      if (message.cut) {
+        engine_.apply_events(clock_, {&message, 1});
+        continue;
+      }
+      engine_.receive_request(clock_, message, body_of(message));
+      if (const std::optional<Event> answer = engine_.reply().answer)
+        engine_.receive_response(clock_, message, *answer, body_of(*answer));
     }
+  }
+
+  /// Some bodies arrive damaged, or with another version.
+  std::optional<protocol::Payload> body_of(const Event& message) {
+    if (message.garbled || chance(30)) return std::nullopt;
+    protocol::Payload body = engine_.payloads().read(message.what);
+    if (engine_.ledger().opened() > 0 && chance(20))
+      body.tells = Versions(static_cast<Slot>(below(engine_.ledger().opened())));
+    return body;
   }
 
   void hear_client() {
     const NodeId node = any_node();
     if (!engine_.nodes().is_up(node)) return;
-    const std::optional<Slot> version = engine_.admit(1 + below(20), clock_);
+    const Version number = 1 + below(20);
+    std::optional<Slot> version = engine_.ledger().find(number);
+    if (!version) version = engine_.open_foreign(number, clock_);
     const Versions known(static_cast<Slot>(below(engine_.ledger().opened())));
     engine_.receive_external(clock_, node,
                              {.tells = Versions(version.value()), .holds = known, .wants = known});

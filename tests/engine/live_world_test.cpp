@@ -39,8 +39,7 @@ class FakeNetwork {
 /// A live world without its sockets. The engine hears of a message when it has really arrived, and of other
 /// events when the clock has reached them. The machine reads the clock at least every `most_late`.
 measure::Outcome run_live(const scenario::Scenario& scenario, Observer& observer, Duration most_late = 300) {
-  measure::LagMeter lag;
-  const World live = {.has_sockets = true, .lag = &lag};
+  const World live = {.has_sockets = true};
   Engine engine(scenario, live, observer);
   FakeNetwork network;
   std::mt19937 random(2);
@@ -50,12 +49,10 @@ measure::Outcome run_live(const scenario::Scenario& scenario, Observer& observer
       const auto messages = std::partition(due.begin(), due.end(), [](const Event& event) {
         return event.kind != Event::Kind::message || event.is_answer;
       });
-      for (const Event& event : due) lag.add(clock - event.at);
       for (auto message = messages; message != due.end(); ++message) network.send(*message, clock);
       engine.apply_events(clock, {due.begin(), messages});
     }
     for (Event& message : network.arrived(clock)) {
-      lag.add(clock - message.at);
       engine.apply_events(clock, {&message, 1});
     }
   }
@@ -88,100 +85,6 @@ TEST(LiveWorld, AgreesWithTheSimulatedOne) {
     EXPECT_EQ(live.messages.sent, simulated.messages.sent);
     EXPECT_EQ(live.messages.dropped, simulated.messages.dropped);
     EXPECT_EQ(live.messages.in_flight, 0U);
-  }
-}
-
-// On this machine everything is late by up to 200 ms, and many versions miss their deadline only for this
-// reason.
-TEST(LiveWorld, AVersionThatOnlyTheMachineMadeLateMayHaveBeenInTime) {
-  engine::Observer observer;
-  scenario::Scenario scenario = testing::written(R"(
-    cluster.nodes = 30
-    gossip = { interval = "100ms", fanout = 2 }
-    publish = { interval = "100ms", deadline = "700ms", versions = 20 })");
-  int late = 0;
-  for (scenario.seed = 1; scenario.seed <= 10; ++scenario.seed) {
-    const measure::Outcome live = run_live(scenario, observer, 200 * kMillisecond);
-    const measure::Outcome simulated = sim::run(scenario, observer);
-    for (std::size_t i = 0; i < live.versions.size(); ++i) {
-      const measure::VersionRecord& version = live.versions[i];
-      if (simulated.versions[i].end != measure::End::committed) continue;
-      late += version.end == measure::End::lost ? 1 : 0;
-      EXPECT_LE(version.earliest, simulated.versions[i].committed);
-    }
-  }
-  EXPECT_GT(late, 20);
-}
-
-// Version 5 is due just before the fault begins to drop all messages. On a punctual machine, it would have
-// committed. The results of earlier and later versions are sure.
-TEST(LiveWorld, WhatAFaultTookJustAfterItBeganIsUnsure) {
-  Observer observer;
-  const measure::Outcome outcome = run_live(testing::written(R"(
-    cluster.nodes = 10
-    gossip = { interval = "100ms", rounds = 3 }
-    publish = { interval = "1s", deadline = "10s", versions = 10, retry = false }
-    [[fault]]
-    name = "silence"
-    kind = "drop"
-    probability = 1
-    at = "5001ms")"),
-                                            observer, 50 * kMillisecond);
-  for (std::size_t i = 0; i < outcome.versions.size(); ++i) {
-    EXPECT_EQ(outcome.versions[i].unsure, i == 4) << i;
-    EXPECT_EQ(outcome.versions[i].end == measure::End::lost, i >= 4) << i;
-  }
-}
-
-// Node 3 comes up while versions are on their way. It may have learned one only because the machine was late.
-// If further rounds follow, it would have learned the version anyway.
-TEST(LiveWorld, AVersionThatANodeIsToldAgainIsSure) {
-  Observer observer;
-  const auto unsure = [&](const std::string& gossip) {
-    std::uint64_t count = 0;
-    for (const measure::VersionRecord& version : run_live(testing::written(R"(
-             cluster.nodes = 10
-             publish = { interval = "100ms", deadline = "10s", versions = 20 }
-             [[fault]]
-             name = "crash"
-             kind = "kill"
-             nodes = 3
-             at = "500ms"
-             restart_after = "500ms"
-             [gossip]
-             interval = "100ms"
-             )" + gossip),
-                                                          observer, 50 * kMillisecond)
-                                                     .versions)
-      count += version.end == measure::End::committed && version.latest == kNever ? 1 : 0;
-    return count;
-  };
-  EXPECT_GT(unsure("rounds = 1"), 0U);
-  EXPECT_EQ(unsure("rounds = 10"), 0U);
-  // A node that compares what it holds with others would get what it lacks.
-  EXPECT_EQ(unsure("protocol = 'anti-entropy'"), 0U);
-}
-
-// On a punctual machine, the fault drops all that is published in its 200 ms: 3 messages for each of 20
-// versions. A machine that hangs sends some of them too late, or all.
-TEST(LiveWorld, WhatAFaultWouldHaveTakenOnTimeIsInDoubt) {
-  Observer observer;
-  const scenario::Scenario scenario = testing::written(R"(
-    cluster.nodes = 10
-    gossip = { fanout = 3, rounds = 0 }
-    publish = { versions = 100, interval = "10ms", retry = false }
-    [[fault]]
-    name = "silence"
-    kind = "drop"
-    probability = 1
-    at = "300ms"
-    for = "200ms")");
-  for (const Duration hang : {1, 20, 100, 500}) {
-    const measure::Outcome outcome = run_live(scenario, observer, hang * kMillisecond);
-    const std::uint64_t hit = outcome.faults[0].hit;
-    EXPECT_LE(hit - outcome.near_windows.hit, 60U) << hang;
-    EXPECT_GE(hit + outcome.near_windows.sent, 60U) << hang;
-    EXPECT_GE(hit - outcome.near_windows.hit, hang < 100 ? 40U : 0U) << "most are sure";
   }
 }
 

@@ -107,12 +107,12 @@ TEST(Outside, ThereAreAtMostAMillionVersions) {
   scenario::Scenario scenario = testing::written(kThree);
   scenario.publish.versions = kMaxVersions - 2;
   VirtualWorld world(scenario, true);
-  EXPECT_NE(world.engine().admit(2'000'001, 0), std::nullopt);
-  EXPECT_NE(world.engine().admit(2'000'002, 0), std::nullopt);
-  EXPECT_EQ(world.engine().admit(2'000'003, 0), std::nullopt);
-  EXPECT_EQ(world.engine().admit(2'000'001, 0), 0U) << "admitted before";
+  EXPECT_NE(world.engine().open_foreign(2'000'001, 0), std::nullopt);
+  EXPECT_NE(world.engine().open_foreign(2'000'002, 0), std::nullopt);
+  EXPECT_EQ(world.engine().open_foreign(2'000'003, 0), std::nullopt);
+  EXPECT_EQ(world.engine().ledger().find(2'000'001), 0U) << "admitted before";
   world.pass(kSecond);
-  EXPECT_EQ(world.engine().admit(2'000'003, kSecond), std::nullopt);
+  EXPECT_EQ(world.engine().open_foreign(2'000'003, kSecond), std::nullopt);
 }
 
 }  // namespace

@@ -37,7 +37,8 @@ measure::Outcome VirtualWorld::run() {
 }
 
 bool VirtualWorld::tell(NodeId node, Version version) {
-  const Slot slot = engine_.admit(version, now_).value();
+  const std::optional<Slot> known = engine_.ledger().find(version);
+  const Slot slot = known ? *known : engine_.open_foreign(version, now_).value();
   engine_.receive_external(now_, node, {.tells = Versions(slot)});
   return !engine_.reply().known;
 }

@@ -35,17 +35,18 @@ void require_versions(const std::vector<wire::Range>& ranges) {
 /// Answers a plain version. The version selects one of all kinds of answers.
 class Handler final : public live::NodeHandler {
  public:
-  bool attends(NodeId, evhttp_request*) override { return true; }
-  live::Answer hear(NodeId, const std::optional<wire::Body>& said, std::string_view) override {
-    using Kind = live::Answer::Kind;
-    if (!said) return {Kind::wrong};
+  bool defer(NodeId, evhttp_request*) override { return false; }
+  bool is_from_peer(NodeId, std::string_view) const override { return false; }
+  live::GossipResponse on_gossip(NodeId, const std::optional<wire::Body>& said, std::string_view) override {
+    using Kind = live::GossipResponse::Kind;
+    if (!said) return {Kind::invalid};
     for (const auto* ranges : {&said->tells, &said->holds, &said->wants}) require_versions(*ranges);
     for (const Write& write : said->writes) require(write.stamp.name >= 1 && !write.entries.empty());
     if (!said->only) return {Kind::json, "{}"};
-    constexpr Kind kAnswers[] = {Kind::learned, Kind::known, Kind::full, Kind::retired, Kind::unheard};
+    constexpr Kind kAnswers[] = {Kind::learned, Kind::known, Kind::full, Kind::stale_ticket, Kind::dropped};
     return {kAnswers[*said->only % 5]};
   }
-  void outside_request() override {}
+  void on_other_request() override {}
   std::vector<Version> versions(NodeId) override { return {1, kMaxVersion}; }
   std::map<std::string, std::string> state(NodeId) override { return state_; }
   std::optional<Version> write(NodeId, Entry entry) override {
@@ -58,7 +59,6 @@ class Handler final : public live::NodeHandler {
       state_.erase(entry.key);
     return 1;
   }
-  const char* date() override { return "Thu, 01 Jan 1970 00:00:00 GMT"; }
 
  private:
   std::map<std::string, std::string> state_;

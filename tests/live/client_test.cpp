@@ -28,13 +28,13 @@ using ::testing::SizeIs;
 
 constexpr timeval kClientHangs = {30, 0};
 
-struct Request {
+struct SeenRequest {
   std::string ticket;
   std::string body;
 };
 
 // The client sends head and body of its small requests in one piece.
-Request parse(const std::string& text) {
+SeenRequest parse(const std::string& text) {
   const std::string name = "Hearsay-Ticket: ";
   const std::size_t ticket = text.find(name) + name.size();
   return {text.substr(ticket, text.find('\r', ticket) - ticket), text.substr(text.find("\r\n\r\n") + 4)};
@@ -44,7 +44,7 @@ Request parse(const std::string& text) {
 /// without a reply.
 class Server {
  public:
-  Server(event_base* base, std::function<bool(const Request&)> answer)
+  Server(event_base* base, std::function<bool(const SeenRequest&)> answer)
       : base_(base), answer_(std::move(answer)) {
     listener_.listen();
     accepting_.reset(evconnlistener_new(base, &Server::on_connection, this, 0, 0, listener_.descriptor()));
@@ -73,7 +73,7 @@ class Server {
     evbuffer* input = bufferevent_get_input(peer);
     std::string text(evbuffer_get_length(input), '\0');
     evbuffer_remove(input, text.data(), text.size());
-    const Request request = parse(text);
+    const SeenRequest request = parse(text);
     server.seen.push_back(request.body);
     if (server.answer_(request))
       evbuffer_add_printf(bufferevent_get_output(peer), "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
@@ -82,7 +82,7 @@ class Server {
   }
 
   event_base* base_;
-  std::function<bool(const Request&)> answer_;
+  std::function<bool(const SeenRequest&)> answer_;
   Listener listener_{0, ""};
   std::unique_ptr<evconnlistener, decltype(&evconnlistener_free)> accepting_{nullptr, &evconnlistener_free};
   std::vector<Peer> peers_;
@@ -93,26 +93,29 @@ class ClientTest : public ::testing::Test {
   /// Sends a version to node 0 and waits until its transfer is over; returns whether it was lost.
   bool send(Client& client, Version version, bool garbled = false) {
     client.send({.message = {.node = 0, .garbled = garbled}, .body = std::to_string(version)});
-    std::vector<Parcel> lost;
-    const std::size_t seen = server_.seen.size();
     event_base_loopexit(loop_.base(), &kClientHangs);
-    for (bool over = false; !over;) {
-      client.pump(lost);
-      over = client.outstanding() == 0 && (!lost.empty() || server_.seen.size() > seen);
-      if (!over) event_base_loop(loop_.base(), EVLOOP_ONCE);
+    while (true) {
+      client.start_transfers();
+      if (const auto response = client.next_response()) return !response->was_delivered;
+      event_base_loop(loop_.base(), EVLOOP_ONCE);
       if (event_base_got_exit(loop_.base()) != 0) throw std::runtime_error("the transfer does not end");
     }
-    return !lost.empty();
+  }
+
+  bool take(const std::string& ticket) {
+    if (!client_.awaits(0, ticket)) return false;
+    client_.deliver(0);
+    return true;
   }
 
   Loop loop_;
-  std::function<bool(const Request&)> answer_ = [](const Request&) { return true; };
-  Server server_{loop_.base(), [this](const Request& request) { return answer_(request); }};
+  std::function<bool(const SeenRequest&)> answer_ = [](const SeenRequest&) { return true; };
+  Server server_{loop_.base(), [this](const SeenRequest& request) { return answer_(request); }};
   Client client_{loop_, {server_.port()}};
 };
 
 TEST_F(ClientTest, KeepsItsConnectionAlive) {
-  answer_ = [this](const Request& request) { return client_.take(request.ticket) != nullptr; };
+  answer_ = [this](const SeenRequest& request) { return take(request.ticket); };
   for (Version version = 1; version <= 20; ++version) EXPECT_FALSE(send(client_, version));
   EXPECT_THAT(server_.seen, SizeIs(20));
   EXPECT_EQ(server_.connections, 1);
@@ -120,9 +123,7 @@ TEST_F(ClientTest, KeepsItsConnectionAlive) {
 
 /// By default, libcurl repeats a PUT when a reused connection closes without a reply.
 TEST_F(ClientTest, AMessageWhoseConnectionDiesWithoutAReplyIsLostOnceAndSentOnce) {
-  answer_ = [this](const Request& request) {
-    return request.body != "2" && client_.take(request.ticket) != nullptr;
-  };
+  answer_ = [this](const SeenRequest& request) { return request.body != "2" && take(request.ticket); };
   EXPECT_FALSE(send(client_, 1));
   EXPECT_TRUE(send(client_, 2));
   EXPECT_FALSE(send(client_, 3));
@@ -130,9 +131,7 @@ TEST_F(ClientTest, AMessageWhoseConnectionDiesWithoutAReplyIsLostOnceAndSentOnce
 }
 
 TEST_F(ClientTest, AMessageThatWasTakenInIsNotLostWithItsReply) {
-  answer_ = [this](const Request& request) {
-    return client_.take(request.ticket) != nullptr && request.body != "2";
-  };
+  answer_ = [this](const SeenRequest& request) { return take(request.ticket) && request.body != "2"; };
   for (Version version = 1; version <= 3; ++version) EXPECT_FALSE(send(client_, version));
   EXPECT_THAT(server_.seen, ElementsAre("1", "2", "3"));
 }
@@ -144,24 +143,24 @@ TEST_F(ClientTest, AReplyAloneDoesNotDeliver) {
 
 TEST_F(ClientTest, ATicketIsTakenOnceAndNoLongerOnceItsTransferFailed) {
   std::string late;
-  answer_ = [&](const Request& request) {
+  answer_ = [&](const SeenRequest& request) {
     if (request.body == "2") {
       late = request.ticket;
       return false;
     }
-    EXPECT_TRUE(client_.take(request.ticket));
-    EXPECT_FALSE(client_.take(request.ticket));
+    EXPECT_TRUE(take(request.ticket));
+    EXPECT_FALSE(take(request.ticket));
     return true;
   };
   EXPECT_FALSE(send(client_, 1));
   EXPECT_TRUE(send(client_, 2));
-  EXPECT_FALSE(client_.take(late));
-  EXPECT_TRUE(Client::issued(late));
-  EXPECT_FALSE(Client::issued("0-0123456789abcdef-1"));
+  EXPECT_FALSE(take(late));
+  EXPECT_TRUE(Transfer::is_own_ticket(late));
+  EXPECT_FALSE(Transfer::is_own_ticket("0-0123456789abcdef-1"));
 }
 
 TEST_F(ClientTest, WhatIsGarbledGoesOutAsNoVersion) {
-  answer_ = [this](const Request& request) { return client_.take(request.ticket) != nullptr; };
+  answer_ = [this](const SeenRequest& request) { return take(request.ticket); };
   EXPECT_FALSE(send(client_, 15, true));
   ASSERT_THAT(server_.seen, SizeIs(1));
   EXPECT_EQ(server_.seen[0].size(), 2U);
@@ -179,9 +178,8 @@ TEST_F(ClientTest, GoesWithWhatIsStillOnItsWay) {
   Client client(loop_, {server_.port()});
   for (int version = 1; version <= 100; ++version)
     client.send({.message = {}, .body = std::to_string(version)});
-  std::vector<Parcel> lost;
-  client.pump(lost);
-  EXPECT_EQ(client.outstanding(), 100U);
+  client.start_transfers();
+  EXPECT_EQ(client.count_undelivered(), 100U);
 }
 
 }  // namespace

@@ -47,7 +47,8 @@ RunningCluster::~RunningCluster() { stopping_ = true; }
 
 measure::Outcome RunningCluster::run_to_the_end() {
   try {
-    Cluster cluster(scenario_, *this);
+    Cluster cluster(scenario_, *this,
+                    scenario_.publish.versions == scenario::kEndless ? ClockMode::wall : ClockMode::waiting);
     if (!control_token_.empty())
       control_port_ = cluster.open_to_control({.token = control_token_, .known = testing::all_known()});
     return cluster.run();

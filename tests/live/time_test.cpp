@@ -54,8 +54,9 @@ TEST(Delay, NoMessageArrivesBeforeItsDelay) {
   Stopwatch stopwatch;
   const measure::Outcome outcome = run(scenario, stopwatch);
   EXPECT_EQ(stopwatch.learnings, 50);
-  // The delay counts from the instant at which the message was judged, just before `published` was told.
-  EXPECT_GE(stopwatch.shortest, milliseconds(59));
+  // The delay counts from the instant at which the message was due, up to the slack before `published` was
+  // told.
+  EXPECT_GE(stopwatch.shortest, milliseconds(58));
   for (const measure::VersionRecord& version : outcome.versions)
     EXPECT_GE(version.latency(), 60 * kMillisecond);
 }

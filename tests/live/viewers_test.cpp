@@ -52,8 +52,8 @@ TEST(Viewers, ABrowserThatDoesNotReadIsCutOff) {
   Viewers viewers([] { return std::string(); });
   Listener listener(0, "");
   listener.listen();
-  const auto http = serve(
-      loop, listener.descriptor(), {.body = 1024, .headers = 1024},
+  const HttpServer http(
+      loop, listener.descriptor(), {.body_bytes = 1024, .header_bytes = 1024},
       [](evhttp_request* request, void* self) { static_cast<Viewers*>(self)->answer(request, "/events"); },
       &viewers);
   const Browser sleeps(listener.port());

@@ -12,7 +12,7 @@ using ::testing::HasSubstr;
 
 const std::string kHeader =
     "scenario,world,run,seed,version,end,published_ms,latency_ms,required,holding,learnings,sent,taken,"
-    "refused\r\n";
+    "refused,clock_wait_ms\r\n";
 
 TEST(Csv, OneRowAVersion) {
   Result result = lossy();
@@ -20,11 +20,12 @@ TEST(Csv, OneRowAVersion) {
   result.outcome.versions[1].run = 1;
   result.outcome.versions[1].taken = {{0, 31}, {2, 4}};
   result.outcome.versions[1].refused = 1;
+  result.outcome.clock = {.waited = 1'500};
   EXPECT_EQ(to_csv({result}),
             kHeader +
-                "thirty percent loss,live,0,7,1,committed,1000,2011.201,50,50,50,750,0,0\r\n"
-                "thirty percent loss,live,1,8,2,lost,2000,,50,48,48,780,35,1\r\n"
-                "thirty percent loss,live,0,7,0,open,0,,0,0,0,0,0,0\r\n");
+                "thirty percent loss,live,0,7,1,committed,1000,2011.201,50,50,50,750,0,0,1.5\r\n"
+                "thirty percent loss,live,1,8,2,lost,2000,,50,48,48,780,35,1,1.5\r\n"
+                "thirty percent loss,live,0,7,0,open,0,,0,0,0,0,0,0,1.5\r\n");
 }
 
 TEST(Csv, AllResultsUnderOneHeader) {

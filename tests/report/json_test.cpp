@@ -23,12 +23,13 @@ std::vector<std::string> keys(const Json& object) {
 
 TEST(JsonReport, HasTheKeysOfTheSchemaInTheirOrder) {
   const Json json = shown(lossy());
-  EXPECT_THAT(keys(json),
-              ElementsAre("schema", "scenario", "file", "world", "seed", "runs", "nodes", "duration_ms",
-                          "interrupted", "unit", "interval", "versions", "commit_rate", "commit_latency_ms",
-                          "coverage", "messages", "measured_loss", "dropping_faults", "faults",
-                          "expectations", "verdict", "trace_digest", "learned_digest", "lag_ms", "served",
-                          "programs", "reasons", "bugs", "lost_versions", "unchecked", "caveats"));
+  EXPECT_THAT(
+      keys(json),
+      ElementsAre("schema", "scenario", "file", "world", "seed", "runs", "nodes", "duration_ms",
+                  "interrupted", "unit", "interval", "versions", "commit_rate", "commit_latency_ms",
+                  "coverage", "messages", "measured_loss", "dropping_faults", "faults", "expectations",
+                  "verdict", "trace_digest", "learned_digest", "lag_ms", "clock_wait_ms", "served",
+                  "programs", "reasons", "bugs", "lost_versions", "unchecked", "caveats"));
   EXPECT_THAT(keys(json["versions"]),
               ElementsAre("published", "committed", "lost", "never_entered", "open", "overtaken", "foreign"));
   EXPECT_THAT(keys(json["commit_rate"]), ElementsAre("value", "low", "high", "confidence"));

@@ -113,7 +113,7 @@ auto parts(const std::optional<measure::Programs>& programs) {
 void expect_same(const Measured& a, const Measured& b) {
   const auto& [world, seed, runs, added, nodes, duration, interrupted, unit, sequential, versions, foreign,
                meddled, near_windows, messages, phases, faults, recovery, served, programs, facts,
-               trace_digest, learned_digest, lag, restarted] = a.outcome;
+               trace_digest, learned_digest, lag, restarted, clock] = a.outcome;
   EXPECT_EQ(restarted.named.size(), b.outcome.restarted.named.size());
   EXPECT_TRUE(foreign.empty() && meddled == 0 && near_windows.sent == 0 && added == 0);
   EXPECT_EQ(std::tie(world, seed, runs, nodes, duration, interrupted, unit, sequential, trace_digest,
@@ -128,6 +128,7 @@ void expect_same(const Measured& a, const Measured& b) {
   EXPECT_EQ(parts(recovery), parts(b.outcome.recovery));
   EXPECT_EQ(parts(served), parts(b.outcome.served));
   EXPECT_EQ(parts(lag), parts(b.outcome.lag));
+  EXPECT_EQ(clock.has_value(), b.outcome.clock.has_value());
   EXPECT_EQ(parts(facts), parts(b.outcome.facts));
   EXPECT_EQ(parts(programs), parts(b.outcome.programs));
   EXPECT_EQ(a.theory, b.theory);

@@ -132,6 +132,7 @@ TEST(Doubt, MessagesOfForeignVersionsDecideNothing) {
   Outcome outcome = in_real_time();
   outcome.foreign.push_back(committed_after(kSecond));
   outcome.foreign.back().sent = 250;
+  outcome.messages.foreign = 1;
   for (const auto& [that, verdict] : std::vector<std::pair<std::string, Verdict>>{
            {"messages.sent <= 1000", Verdict::pass},
            {"messages.sent <= 900", Verdict::inconclusive},

@@ -338,7 +338,7 @@ void up(const UpOptions& options) {
   runner::catch_interrupts();
   Printer printer(scenario.cluster.commit == scenario::CommitRule::all);
   page::Recorder recorder(printer, scenario.cluster.nodes);
-  live::Cluster cluster(scenario, recorder);
+  live::Cluster cluster(scenario, recorder, live::ClockMode::wall);
   printer.tell_faults([&cluster](Fate fate) { return cluster.fault(fate); });
   open_to_control(cluster, options, token, recorder, printer);
   const measure::Outcome outcome = cluster.run();

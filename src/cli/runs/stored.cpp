@@ -36,7 +36,8 @@ std::string headline(const store::Plan& plan, const std::vector<Variant>& rows) 
 std::vector<std::string> other_origins(store::Store& store, const std::string& program) {
   std::map<std::pair<measure::Method, std::string>, std::size_t> rows;
   for (const store::Origin& origin : store.origins())
-    if (origin.program != program) ++rows[{origin.method, origin.program}];
+    if (origin.program != program || origin.method != measure::Method::present)
+      ++rows[{origin.method, origin.program}];
   std::vector<std::string> lines;
   for (const auto& [origin, count] : rows) {
     const auto& [method, other] = origin;
@@ -48,6 +49,10 @@ std::vector<std::string> other_origins(store::Store& store, const std::string& p
       lines.back() += " Its commits and latencies of programs have another meaning than today.";
     if (method < measure::Method::third)
       lines.back() += " Its coverage, and its metrics of programs, may have another meaning than today.";
+    if (method < measure::Method::present)
+      lines.back() +=
+          " For built-in nodes, its live latencies may hold the machine's lag, and its coverage after a "
+          "restart may be lower.";
   }
   return lines;
 }

@@ -39,7 +39,7 @@ namespace {
 constexpr std::uint64_t kMostMessagesOfAll = 100'000'000;
 constexpr std::uint32_t kMostRunsOfOne = 1'000'000;
 constexpr std::uint32_t kMostRunsOfAuto = 10'000;    // --repeat auto has no limit on messages
-constexpr Duration kTimeOfAddedRuns = 30 * kSecond;  // of one scenario in real time
+constexpr Duration kTimeOfAddedRuns = 30 * kSecond;  // scenario time, for each live scenario
 
 std::string command_to_repeat(const scenario::Scenario& scenario, const RunOptions& options) {
   Overrides alone = options.overrides;
@@ -149,7 +149,12 @@ class Suite {
   /// Adds to each run what the options ask for: a page, a curve, a trace, a second run.
   runner::Run with_extras(const runner::Run& world, const scenario::Scenario& scenario) {
     const std::uint32_t asked = options_.repeat_of(scenario).value_or(1);
-    runner::Run run = options_.page ? runner::noting_facts(run_on_a_page, scenario, asked) : world;
+    runner::Run run = world;
+    if (options_.page)  // Runs that are added to decide a rate get no page.
+      run = [world, on_page = runner::noting_facts(run_on_a_page, scenario, asked), seed = scenario.seed,
+             asked](const scenario::Scenario& each, engine::Observer& observer) {
+        return (each.seed - seed < asked ? on_page : world)(each, observer);
+      };
     if (options_.outputs.on_terminal()) run = noting_spread(run, scenario.seed, spreading_);
     if (options_.stop) run = stopping(run, *options_.stop);
     run = evidence_.recording(std::move(run), scenario);
@@ -180,8 +185,8 @@ class Suite {
                verdict::rates_decided(scenario, merged, rates_);
       };
     }
-    const bool adds_live_runs = !job.enough && !options_.repeat_of(scenario) && !options_.page &&
-                                scenario.world == "live" && verdict::count_rates(scenario) > 0;
+    const bool adds_live_runs = !job.enough && !options_.repeat_of(scenario) && scenario.world == "live" &&
+                                verdict::count_rates(scenario) > 0;
     if (adds_live_runs) {
       job.most_runs = options_.old.max_runs.value_or(kMostRunsOfAuto);
       job.enough = [&](measure::Outcome merged) {

@@ -7,7 +7,7 @@ namespace {
 /// the first one lacks (pull), asks for those that it lacks itself (push), or both.
 class AntiEntropy final : public Protocol {
  public:
-  explicit AntiEntropy(const scenario::Gossip& gossip) : contacts_(contacts_of(gossip)) {}
+  explicit AntiEntropy(const scenario::Gossip& gossip) : contacts_(contacts_of(gossip)) { repairs = true; }
 
   void started(Node& me) override { contacts_.begin(me, kNoVersion); }
   void timer(Node& me, Slot, Round round) override { contacts_.exchange(me, round); }

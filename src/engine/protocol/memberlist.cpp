@@ -38,6 +38,7 @@ class Memberlist final : public Protocol {
         probe_(gossip.get<Duration>("probe")),
         beliefs_(gossip) {
     one_way = true;
+    repairs = exchange_ != 0;
   }
 
   /// A node that starts again has an empty queue, and joins: it exchanges its state at once.

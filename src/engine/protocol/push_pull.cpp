@@ -11,7 +11,9 @@ class PushPull final : public Protocol {
       : fanout_(gossip.get<std::uint64_t>("fanout")),
         rounds_(gossip.get<std::uint64_t>("rounds")),
         interval_(gossip.get<Duration>("interval")),
-        exchanges_{.interval = gossip.get<Duration>("exchange"), .aligned = gossip.is("timing", "aligned")} {}
+        exchanges_{.interval = gossip.get<Duration>("exchange"), .aligned = gossip.is("timing", "aligned")} {
+    repairs = true;
+  }
 
   void started(Node& me) override { exchanges_.begin(me, kNoVersion); }
 

@@ -19,7 +19,9 @@ class Swim final : public Protocol {
       : rounds_(rounds_of(gossip)),
         pings_(gossip.is("carrier", "pings")),
         retransmit_(static_cast<std::uint32_t>(gossip.get<std::uint64_t>("retransmit"))),
-        exchange_(gossip.get<Duration>("exchange")) {}
+        exchange_(gossip.get<Duration>("exchange")) {
+    repairs = exchange_ != 0;
+  }
 
   void started(Node& me) override {
     exchanges(me).begin(me, kNoVersion, kExchange);

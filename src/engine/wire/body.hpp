@@ -10,6 +10,7 @@
 //
 //   {"tells":[{"version":7,"time":1200000,"count":0,"entries":{"timeout":"5s","old":null}}]}
 
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -54,8 +55,20 @@ struct Body {
 inline constexpr std::size_t kMostKey = 256;
 inline constexpr std::size_t kMostValue = std::size_t{1} << 16;
 
+/// How many versions one message of an external client may tell.
+inline constexpr Version kMaxNewVersions = 10'000;
+
 /// Reads a body: a version, which is a number from 1 to 2^63-1 that may have white space around it, or such
 /// JSON. Returns nothing if it is neither.
 std::optional<Body> read_body(std::string_view body);
+
+/// Returns the response of a node to a plain version that it already holds.
+std::string already_saw(NodeId node, std::uint16_t port, Version version);
+
+/// Reads the body of a response: a body as above, that of `already_saw`, or an empty one, which says nothing.
+std::optional<Body> read_response(std::string_view body);
+
+/// Turns a body into bytes that no reader accepts.
+void corrupt(std::string& body);
 
 }  // namespace hearsay::wire

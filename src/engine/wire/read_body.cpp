@@ -94,4 +94,14 @@ std::optional<Body> read_body(std::string_view body) {
   return known == object.size() ? std::optional(std::move(said)) : std::nullopt;
 }
 
+std::optional<Body> read_response(std::string_view body) {
+  constexpr std::string_view kSaw = ") already saw ";
+  if (body.empty()) return Body{};
+  const std::size_t saw = body.starts_with("Server ") ? body.find(kSaw) : std::string_view::npos;
+  if (saw == std::string_view::npos) return read_body(body);
+  const std::optional<Version> version = version_of(body.substr(saw + kSaw.size()));
+  if (!version) return std::nullopt;
+  return Body{.holds = {{*version, *version}}};
+}
+
 }  // namespace hearsay::wire

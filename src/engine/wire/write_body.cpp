@@ -81,4 +81,12 @@ std::string body_of(const protocol::Payload& payload, const ContentsOf& contents
   return body + "}";
 }
 
+std::string already_saw(NodeId node, std::uint16_t port, Version version) {
+  return fmt::format("Server {} (port {}) already saw {}", node, port, version);
+}
+
+void corrupt(std::string& body) {
+  for (char& byte : body) byte = static_cast<char>(byte ^ 0x40);
+}
+
 }  // namespace hearsay::wire

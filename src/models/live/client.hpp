@@ -1,102 +1,100 @@
 #pragma once
 
-// The gossip client of all nodes and of the initiator: carries versions as PUT /gossip, over connections that
-// are kept alive.
+// The gossip client of all nodes and of the initiator. It keeps one connection to each node alive, and sends
+// that node one request after the other.
 
 #include <cstdint>
 #include <deque>
 #include <memory>
-#include <string>
+#include <optional>
+#include <set>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/ids.hpp"
-#include "engine/event.hpp"
+#include "base/time.hpp"
 #include "models/live/multi.hpp"
+#include "models/live/transfer.hpp"
 
 namespace hearsay::live {
 
-/// The header that carries the ticket of a message.
-inline constexpr const char* kTicketHeader = "Hearsay-Ticket";
-
-/// A message to be carried.
-struct Parcel {
-  engine::Event message;
-  std::string body;
-
-  NodeId to() const { return message.node; }
-};
-
 /// Use it only on the thread of the event loop.
 ///
-/// Each request carries a ticket, and the receiver's handler passes it to `take`. That call marks the message
-/// as delivered; the response does not. When a transfer fails, its ticket becomes invalid. So a request that
-/// is served too late does not count as a message.
+/// Each request has a ticket in a header. The ticket says which message this is, and carries no content. A
+/// message counts as delivered when its node has handled it, whatever becomes of the response.
 class Client {
  public:
   /// Node i listens on `ports[i]`. `loop` must outlive the client.
   Client(Loop& loop, const std::vector<std::uint16_t>& ports);
   ~Client();
-  Client(const Client&) = delete;
-  Client& operator=(const Client&) = delete;
+  Client(Client&&) = delete;
 
-  /// Sends a parcel. The body of a garbled message is sent as nonsense. For a message that is cut, the
-  /// connection closes in the middle of the request, and `pump` does not add the parcel to `lost`.
-  void send(const Parcel& parcel);
+  /// Queues a request. It is due at `message.at`.
+  void send(Request request);
 
-  /// The node stopped handling requests, or handles them again. While it does not, its transfer does not
-  /// count towards the limit of transfers at once.
-  void attention_changed(NodeId node, bool attends);
+  /// Starts queued requests while there is room.
+  void start_transfers();
 
-  /// Moves the parcels that wait to be sent to the node into `lost`.
-  void give_up(NodeId node, std::vector<Parcel>& lost);
+  /// Returns what came of the next request that has ended, if any has.
+  std::optional<TransferResult> next_response();
 
-  /// Marks the message with this ticket as delivered and returns it. Returns null if no message on its way
-  /// has this ticket. The pointer is valid until the next call of `pump`.
-  const Parcel* take(std::string_view ticket);
+  /// Whether a request with this ticket is on its way to the node.
+  bool awaits(NodeId node, std::string_view ticket) const;
 
-  /// Whether this program issued the ticket, now or earlier.
-  static bool issued(std::string_view ticket);
+  /// The node handles the request that it awaits. Returns its message.
+  const engine::Event& deliver(NodeId node);
 
-  /// Starts waiting parcels as long as there is room, and ends finished transfers. Adds the parcels that were
-  /// not delivered to `lost`. Returns whether there is more to do at once.
-  bool pump(std::vector<Parcel>& lost);
+  /// The node has deferred the request that it awaits. Until `resume`, no request to that node is due, and
+  /// its transfer leaves room for another one.
+  void suspend(NodeId node);
 
-  /// How many parcels wait or are on their way. Messages that are cut do not count.
-  std::size_t outstanding() const { return waiting_ + on_their_way_; }
+  /// The requests to a suspended node are due again, from `at` on.
+  void resume(NodeId node, Tick at);
+
+  /// Ends the requests to the node that have not started. They fail.
+  void cancel_queued(NodeId node);
+
+  /// When the oldest unfinished request became due, to one node or to any. It is kNever if there is none.
+  Tick oldest_due(NodeId node) const { return peers_[node].due; }
+  Tick oldest_due() const { return by_due_.empty() ? kNever : by_due_.begin()->first; }
+
+  /// Returns a node whose transfer is due, but has moved no byte during the last `checks` calls.
+  std::optional<NodeId> find_stuck_transfer(unsigned checks);
+
+  /// Counts the requests that no node has handled, and that `next_response` has not returned. Those that are
+  /// cut do not count.
+  std::size_t count_undelivered() const;
 
   /// How many connections were opened.
   std::uint64_t connections() const { return connections_; }
 
  private:
-  struct Transfer;
-  // Each node gets one message after the other: a second transfer at once would open a second connection.
-  struct Peer {
-    std::deque<Parcel> waiting;
-    bool busy = false;
-    bool attends = true;
-    bool stuck() const { return busy && !attends; }
-  };
   struct FreeUrl {
     void operator()(CURLU* url) const { curl_url_cleanup(url); }
   };
+  struct Peer {
+    std::unique_ptr<CURLU, FreeUrl> url;
+    std::deque<Request> queue;
+    std::unique_ptr<Transfer> transfer;  // null: none is in progress
+    bool is_suspended = false;
+    Tick resumed_at = 0;
+    Tick due = kNever;  // its key in `by_due_`
+  };
 
   Multi& multi_of(NodeId node) { return *multis_[node % multis_.size()]; }
-  void start();
-  void add_transfer();
-  Transfer* free_transfer();
-  bool finish(std::vector<Parcel>& lost);
-  void end(Transfer& transfer, std::vector<Parcel>& lost);
+  void start_transfer(NodeId node);
+  TransferResult finish_transfer(NodeId node, CURLcode result);
+  void update_due(NodeId node);
 
   std::vector<std::unique_ptr<Multi>> multis_;
-  std::vector<std::unique_ptr<CURLU, FreeUrl>> urls_;
-  std::vector<std::unique_ptr<Transfer>> transfers_;
-  std::vector<Transfer*> free_;
   std::vector<Peer> peers_;
-  std::deque<NodeId> ready_;  // peers that are not busy and have parcels waiting
-  std::size_t stuck_ = 0;     // transfers to peers that do not handle requests now
-  std::size_t waiting_ = 0;
-  std::size_t on_their_way_ = 0;  // not counting delivered ones
+  std::vector<std::unique_ptr<Transfer>> spare_transfers_;
+  std::deque<NodeId> ready_;                  // peers with a queue and without a transfer
+  std::set<std::pair<Tick, NodeId>> by_due_;  // peers with unfinished requests, unless they are suspended
+  std::deque<Request> cancelled_;
+  std::size_t active_transfers_ = 0;  // without suspended ones
+  std::size_t next_multi_ = 0;        // `next_response` goes on here
   std::uint64_t connections_ = 0;
 };
 

@@ -1,319 +1,256 @@
 #include "models/live/cluster.hpp"
 
-#include <event2/util.h>
 #include <fmt/format.h>
-#include <sys/resource.h>
 
 #include <algorithm>
-#include <ctime>
 #include <utility>
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
+#include "base/units.hpp"
+#include "models/live/descriptor_limit.hpp"
 
 namespace hearsay::live {
 namespace {
 
-constexpr Duration kMostAtOnce = 2 * kMillisecond;
-constexpr Duration kWatchEvery = 100 * kMillisecond;
+using EventKind = engine::Event::Kind;
 
-// Each node needs a listener and both ends of one connection. Standard streams, the event loop, transfers in
-// flight, output files and foreign clients need some more.
-constexpr rlim_t kANode = 3;
-constexpr rlim_t kBeside = 160;
+constexpr Duration kMaxBatchTime = 2 * kMillisecond;
+constexpr Duration kReportInterval = 100 * kMillisecond;
 
-/// Makes sure that this process may open enough file descriptors for `nodes` nodes. Raises the limit as far
-/// as the system allows. If that is too low, throws CannotRun, which says how many are needed and how to
-/// allow them.
-void need_descriptors(std::uint32_t nodes) {
-  const rlim_t needed = kANode * nodes + kBeside;
-  rlimit limit = {};
-  getrlimit(RLIMIT_NOFILE, &limit);
-  const rlim_t most = std::max(needed, limit.rlim_max);
-  const rlimit raised = {most, most};
-  if (limit.rlim_cur == most || setrlimit(RLIMIT_NOFILE, &raised) == 0) return;
-  throw CannotRun(
-      fmt::format("{} {} {} open files, but the system allows this process {}; `ulimit -Hn {}` as root, or a "
-                  "`nofile` line in /etc/security/limits.conf, raises the limit",
-                  nodes, nodes == 1 ? "node needs" : "nodes need", needed, limit.rlim_max, needed));
-}
+// These two count reports and not wall time, so a stall or ^Z of any length counts only once.
+constexpr unsigned kReportsUntilStuck = 100;
+constexpr unsigned kReportsUntilOverloaded = 20;
 
-/// Checks the limit on open files before the event loop opens any: libevent would end the process.
-const scenario::Scenario& with_room(const scenario::Scenario& scenario) {
-  need_descriptors(scenario.cluster.nodes);
-  return scenario;
-}
+/// A machine is overloaded if it takes this many times the scenario time.
+constexpr int kOverloadFactor = 3;
 
-std::vector<std::unique_ptr<NodeServer>> start_servers(const scenario::Cluster& cluster, Loop& loop,
-                                                       NodeHandler& handler) {
-  std::vector<std::unique_ptr<NodeServer>> servers;
-  for (NodeId node = 0; node < cluster.nodes; ++node) {
-    const std::uint32_t port = cluster.start_port == 0 ? 0 : cluster.start_port + node;
-    servers.push_back(std::make_unique<NodeServer>(node, static_cast<std::uint16_t>(port), loop, handler));
-  }
-  return servers;
-}
-
-/// Whether the ranges hold few enough versions for one message.
-bool may_tell(const std::vector<wire::Range>& ranges) {
-  Version left = kMaxNewVersions;
-  for (const auto [first, last] : ranges) {
-    if (last - first >= left) return false;
-    left -= last - first + 1;
-  }
-  return true;
+/// libevent would end the process if it could not open the files of its loop.
+Loop make_loop(NodeId nodes) {
+  raise_descriptor_limit(nodes);
+  return {};
 }
 
 }  // namespace
 
-Cluster::Cluster(const scenario::Scenario& scenario, engine::Observer& observer)
-    : scenario_(with_room(scenario)),
+Cluster::Cluster(const scenario::Scenario& scenario, engine::Observer& observer, ClockMode mode)
+    : scenario_(scenario),
       observer_(observer),
-      servers_(start_servers(scenario.cluster, loop_, *this)),
+      clock_waits_(mode == ClockMode::waiting),
+      loop_(make_loop(scenario.cluster.nodes)),
+      nodes_(start_nodes()),
       client_(loop_, ports()),
-      engine_(scenario, {.has_sockets = true, .lag = &lag_}, observer),
-      inbox_(engine_.nodes()),
-      excused_until_(scenario.cluster.nodes),
-      started_(std::chrono::steady_clock::now()) {}
+      engine_(scenario, {.has_sockets = true, .slack = clock_waits_ ? kSlack : 0}, observer) {}
+
+/// Under a waiting clock, connections have no timeout, since it would expire during ^Z.
+std::vector<Cluster::Node> Cluster::start_nodes() {
+  const scenario::Cluster& cluster = scenario_.cluster;
+  NodeHandler& handler = *this;
+  std::vector<Node> nodes;
+  for (NodeId node = 0; node < cluster.nodes; ++node) {
+    const auto port = static_cast<std::uint16_t>(cluster.start_port == 0 ? 0 : cluster.start_port + node);
+    nodes.push_back({std::make_unique<NodeServer>(node, port, loop_, handler, !clock_waits_)});
+  }
+  return nodes;
+}
 
 std::uint16_t Cluster::open_to_control(const ControlOptions& options) {
   control_ = std::make_unique<Control>(
-      options, scenario_, loop_, engine_, latencies_, [this] { return now(); }, [this] { follow_changes(); });
+      options, scenario_, loop_, engine_, latencies_, [this] { return event_time(); },
+      [this] { apply_node_changes(); });
   return control_->port();
 }
 
 std::vector<std::uint16_t> Cluster::ports() const {
   std::vector<std::uint16_t> ports;
-  ports.reserve(servers_.size());
-  for (const auto& server : servers_) ports.push_back(server->port());
+  ports.reserve(nodes_.size());
+  for (const Node& node : nodes_) ports.push_back(node.server->port());
   return ports;
 }
 
 measure::Outcome Cluster::run() {
   observer_.ready(ports());
-  for (step(); !interrupted_ && !engine_.done() && now() <= engine_.end(); step()) wait();
+  run_until_done();
   observer_.progress(engine_.progress());
-  mind_files();
-  apply_events(now(), {});
-  HEARSAY_CHECK(engine_.ledger().messages().in_flight == engine_.messages_here() + client_.outstanding(),
-                "the messages in flight are not those that the world carries");
-  latencies_.update(engine_.ledger(), engine_.progress().now);
+  const Duration waited = clock_.waited();
+  const measure::Lag lag = lag_.lag();
+  if (clock_waits_ && !interrupted_ && engine_.start_repair()) {
+    skips_idle_time_ = true;  // No time is measured from here on.
+    run_until_done();
+  }
+  check_descriptor_limit();
+  check_accounts();
+  latencies_.update(engine_.ledger(), engine_.now());
   measure::Outcome outcome = engine_.finish(interrupted_);
   outcome.world = "live";
-  outcome.lag = lag_.lag();
+  outcome.lag = lag;
+  if (outcome.clock) outcome.clock->waited = waited;
   return outcome;
 }
 
-void Cluster::step() {
-  catch_up();
-  serve();
-  hurry_ = client_.pump(lost_);
-  for (const Parcel& parcel : lost_) lose(parcel.message);
-  lost_.clear();
-  if (now() < next_watch_) return;
-  next_watch_ = now() + kWatchEvery;
-  if (control_) control_->tell();
-  mind_files();
-  engine::Progress progress = engine_.progress();
-  if (control_) latencies_.update(engine_.ledger(), progress.now);  // so that no scrape has much to add
-  progress.lag = lag_.max();
-  observer_.progress(progress);
-  interrupted_ = observer_.interrupted();
+void Cluster::run_until_done() {
+  while (true) {
+    read_responses();
+    apply_due_events();
+    serve_deferred_requests();
+    client_.start_transfers();
+    const bool has_room = read_responses();  // A node that is down refuses at once.
+    if (wall_time() >= next_report_) report_progress();
+    if (interrupted_ || engine_.done() || event_time() - kSlack > engine_.end()) break;
+    if (has_room)
+      loop_.turn(0);
+    else
+      sleep();
+  }
+  apply_events(event_time(), {});
 }
 
-/// Handles all events that are due, and sends the messages that are due. Stops after kMostAtOnce, so that
-/// sockets and ^C get their turn even under overload.
-void Cluster::catch_up() {
-  const Tick until = now() + kMostAtOnce;
-  for (Tick at = now(); at < until; at = now()) {
-    const std::span<engine::Event> due = engine_.take(at);
-    if (due.empty()) return;
-    const auto messages = std::partition(due.begin(), due.end(), [](const engine::Event& event) {
-      return event.kind != engine::Event::Kind::message || event.is_answer;
-    });
+/// Stops after kMaxBatchTime, so that sockets and ^C get their turn even under overload.
+void Cluster::apply_due_events() {
+  for (const Tick until = wall_time() + kMaxBatchTime; wall_time() < until;) {
+    const Tick clock = now();
+    if (taken_.empty()) taken_ = engine_.take(clock);
+    if (taken_.empty() || must_wait(taken_)) return;
+    const std::span<engine::Event> due = std::exchange(taken_, {});
+    const Tick at = clock_waits_ ? std::max(due.front().at, engine_.now()) : clock;
     for (const engine::Event& event : due)
-      if (event.kind == engine::Event::Kind::timer)
-        lag_.add(at - std::max(event.left(), excused_until_[event.node]));
-      else if (event.kind != engine::Event::Kind::message)
-        lag_.add(at - event.at);
-    std::for_each(messages, due.end(), [this](const engine::Event& message) { carry(message); });
-    apply_events(at, {due.begin(), messages});
+      if (event.kind == EventKind::timer)
+        add_lag(event.node, event.left());
+      else if (event.kind != EventKind::message)
+        lag_.add(clock_.lag(event.at));
+    const auto requests = std::ranges::partition(
+        due, [](const engine::Event& event) { return event.kind != EventKind::message || event.is_answer; });
+    for (const engine::Event& message : requests) send_request(message);
+    apply_events(at, {due.begin(), requests.begin()});
   }
 }
 
-/// Answers are not sent here: they came with the HTTP response. Nobody will hear a message that is cut.
-void Cluster::carry(const engine::Event& message) {
-  client_.send({.message = message, .body = engine_.body(engine_.payloads().read(message.what))});
-  if (message.cut) engine_.forget(message);
+/// The slack must not decide whether a request comes before a fault on nodes, or a round of its node.
+bool Cluster::must_wait(std::span<const engine::Event> events) const {
+  return clock_waits_ && std::ranges::any_of(events, [this](const engine::Event& event) {
+           if (event.kind == EventKind::timer)
+             return engine_.timers_depend_on_messages() && client_.oldest_due(event.node) < event.at;
+           return event.kind == EventKind::faults && client_.oldest_due() < event.at;
+         });
 }
 
 void Cluster::apply_events(Tick at, std::span<engine::Event> events) {
   engine_.apply_events(at, events);
-  follow_changes();
+  apply_node_changes();
 }
 
-/// Applies to the HTTP servers what faults did to the engine's nodes.
-void Cluster::follow_changes() {
+/// Does to the HTTP servers what faults have done to the engine's nodes.
+void Cluster::apply_node_changes() {
+  using What = engine::Engine::NodeChange::What;
   for (const auto [what, node] : engine_.changes()) {
+    nodes_[node].held_until = engine_.now();
     switch (what) {
-      case engine::Engine::NodeChange::What::down:
-        take_down(node);
+      case What::down:
+        stop_node(node);
         break;
-      case engine::Engine::NodeChange::What::up:
-        servers_[node]->start();
+      case What::up:
+        nodes_[node].server->start();
+        nodes_[node].restarted_at = engine_.now();
         break;
-      case engine::Engine::NodeChange::What::attention:
-        inbox_.attention_changed(node, now());
-        client_.attention_changed(node, engine_.nodes().attends(node));
-        if (engine_.nodes().attends(node)) excused_until_[node] = now();
+      case What::attention:
+        deferred_.attention_changed(node, engine_.now());
     }
   }
 }
 
-// If the node is paused or slow, messages that still wait in the client count as having reached the node. So
-// they fail when it goes down.
-void Cluster::take_down(NodeId node) {
-  inbox_.clear(node, [](evhttp_request*) {});
-  servers_[node]->stop();
-  if (!engine_.nodes().attends(node)) client_.give_up(node, lost_);
-  excused_until_[node] = now();
+/// Requests that are queued for a paused or slow node count as having reached it. So they fail with it.
+void Cluster::stop_node(NodeId node) {
+  deferred_.clear(node, [](evhttp_request*) {});
+  nodes_[node].server->stop();
+  if (!engine_.nodes().attends(node)) client_.cancel_queued(node);
+  client_.resume(node, engine_.now());
 }
 
-void Cluster::serve() {
-  inbox_.serve(now(), [this](NodeId node, Tick due, evhttp_request* request) {
-    excused_until_[node] = due;
-    servers_[node]->attend(request);
-  });
+/// Serves the sockets that are ready, or waits for one until the next timer or report.
+void Cluster::sleep() {
+  const Tick timer = next_timer();
+  const Tick transfer = clock_waits_ ? client_.oldest_due() : kNever;
+  if (skips_idle_time_ && transfer == kNever) clock_.skip_to(timer);
+  const Duration until_timer = timer - now();
+  const Duration until_report = next_report_ - wall_time();
+  const bool stops_before_timer = (until_timer > 0 && transfer < timer - kSlack) || must_wait(taken_);
+  loop_.turn(std::max<Duration>(stops_before_timer ? until_report : std::min(until_timer, until_report), 0));
 }
 
-/// Ends the run if messages failed because no file descriptor was left: that says nothing about the protocol.
-/// A cluster that runs for ever has no verdict, so it goes on.
-void Cluster::mind_files() const {
-  if (scenario_.publish.versions == scenario::kEndless || connections_turned_away() == turned_away_) return;
+void Cluster::report_progress() {
+  next_report_ = wall_time() + kReportInterval;
+  check_machine();
+  if (control_) {
+    control_->update_viewers();
+    latencies_.update(engine_.ledger(), engine_.now());  // so that no scrape has much to add
+  }
+  engine::Progress progress = engine_.progress();
+  progress.lag = lag_.max();
+  progress.waited = clock_.waited();
+  const std::uint64_t delivered = engine_.ledger().messages().delivered;
+  const bool is_working = std::exchange(delivered_at_report_, delivered) != delivered;
+  report_times_.push_back(now());
+  if (report_times_.size() > kReportsUntilOverloaded) {
+    const Duration advanced = report_times_.back() - report_times_.front();
+    progress.is_overloaded =
+        is_working && kOverloadFactor * advanced < kReportsUntilOverloaded * kReportInterval;
+    report_times_.pop_front();
+  }
+  observer_.progress(progress);
+  interrupted_ = observer_.interrupted();
+}
+
+void Cluster::check_machine() {
+  check_descriptor_limit();
+  if (!clock_waits_) return;
+  if (const std::optional<NodeId> node = client_.find_stuck_transfer(kReportsUntilStuck))
+    throw CannotRun(fmt::format(
+        "a request to node {} on port {} got no whole response in {}, and no fault holds it up. Check "
+        "whether a "
+        "firewall filters 127.0.0.1, or use --world sim",
+        *node, nodes_[*node].server->port(), format_duration(kReportsUntilStuck * kReportInterval)));
+}
+
+/// A message that failed because no file descriptor was left says nothing about the protocol.
+void Cluster::check_descriptor_limit() const {
+  if (!clock_waits_ || connections_turned_away() == turned_away_before_) return;
   throw CannotRun(
       "messages failed: other connections to the nodes used all files that this process may open; close "
       "them, or raise the limit with `ulimit -Hn`");
 }
 
-void Cluster::wait() {
-  const Tick next = std::min({engine_.next(), inbox_.next(), next_watch_});
-  loop_.turn(hurry_ ? 0 : std::max<Duration>(next - now(), 0));
+void Cluster::check_accounts() {
+  const auto taken = static_cast<std::size_t>(std::ranges::count_if(taken_, &engine::Event::is_in_flight));
+  const auto answers = static_cast<std::size_t>(std::ranges::count_if(
+      nodes_, [](const Node& node) { return node.answer && node.answer->is_in_flight(); }));
+  HEARSAY_CHECK(engine_.ledger().messages().in_flight ==
+                    engine_.messages_here() + client_.count_undelivered() + answers + taken,
+                "the messages in flight are not those that the world carries");
 }
 
-Tick Cluster::now() const {
-  return std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::steady_clock::now() - started_)
-      .count();
+Tick Cluster::wall_time() const {
+  return (std::chrono::steady_clock::now() - started_) / std::chrono::microseconds(1);
 }
 
-bool Cluster::attends(NodeId node, evhttp_request* request) {
-  if (engine_.nodes().attends(node)) return true;
-  inbox_.put(node, now(), request);
-  return false;
+Tick Cluster::next_event() const { return taken_.empty() ? engine_.next() : taken_.front().at; }
+
+/// The run lasts kSlack beyond the engine's end, so that all requests that were due by then arrive.
+Tick Cluster::next_timer() const {
+  const Tick next = std::min(next_event(), deferred_.next());
+  return next - kSlack > engine_.end() ? engine_.end() + kSlack + 1 : next;
 }
 
-Answer Cluster::hear(NodeId node, const std::optional<wire::Body>& said, std::string_view ticket) {
-  const Parcel* parcel = client_.take(ticket);
-  if (parcel == nullptr) {
-    if (!Client::issued(ticket)) engine_.count_external_request();
-    if (!said) return {Answer::Kind::wrong};
-    return ticket.empty() ? receive_external(node, *said) : Answer{Answer::Kind::retired};
-  }
-  engine::Event message = parcel->message;
-  message.attended = true;
-  const Tick at = now();
-  measure_lag(message, at);
-  apply_events(at, {&message, 1});
-  if (!said) return {message.unheard ? Answer::Kind::unheard : Answer::Kind::wrong};
-  return reply(said->only.has_value());
+Tick Cluster::now() {
+  return clock_.advance(wall_time(), clock_waits_ ? std::min(next_timer(), client_.oldest_due()) : kNever);
 }
 
-/// A message with too many versions is refused before the ledger opens any of them: no node would hold them.
-Answer Cluster::receive_external(NodeId node, const wire::Body& said) {
-  if (!may_tell(said.tells)) return {Answer::Kind::full};
-  const Tick at = now();
-  std::vector<Slot> told;
-  for (const auto [first, last] : said.tells)
-    for (Version version = first; version <= last; ++version) {
-      const std::optional<Slot> slot = engine_.admit(version, at);
-      if (!slot) return {Answer::Kind::full};
-      told.push_back(*slot);
-      if (version == last) break;
-    }
-  for (const Write& write : said.writes) {
-    const std::optional<Slot> slot =
-        engine_.admit(write.stamp.name, at, std::make_shared<const Write>(write));
-    if (!slot) return {Answer::Kind::full};
-    told.push_back(*slot);
-  }
-  std::ranges::sort(told);
-  protocol::Payload payload = {.holds = known(said.holds), .wants = known(said.wants)};
-  for (const Slot slot : told) payload.tells.add(slot);
-  engine_.receive_external(at, node, payload);
-  follow_changes();
-  return reply(said.only.has_value());
+/// Returns the time of something that a socket brings now. Under a waiting clock, it does not overtake the
+/// engine's events, so those happen exactly when they are due.
+Tick Cluster::event_time() {
+  return clock_waits_ ? std::max(std::min(now(), next_event()), engine_.now()) : now();
 }
 
-/// The versions in `ranges` that the cluster knows.
-Versions Cluster::known(const std::vector<wire::Range>& ranges) const {
-  Versions known;
-  for (Slot slot = 0; !ranges.empty() && slot < engine_.ledger().opened(); ++slot) {
-    const Version version = engine_.ledger().version(slot);
-    const auto has = [version](const wire::Range& range) {
-      return range.first <= version && version <= range.last;
-    };
-    if (std::ranges::any_of(ranges, has)) known.add(slot);
-  }
-  return known;
-}
-
-/// What the node answers to the last message. `to_number`: that message was a plain version.
-Answer Cluster::reply(bool to_number) const {
-  const auto& [known, heard, payload] = engine_.reply();
-  if (!heard) return {Answer::Kind::unheard};
-  if (to_number && payload.tells.empty() && payload.wants.empty())
-    return {known ? Answer::Kind::known : Answer::Kind::learned};
-  return {Answer::Kind::json, engine_.body(payload)};
-}
-
-void Cluster::measure_lag(const engine::Event& message, Tick at) {
-  lag_.add(at - std::max(message.at, excused_until_[message.node]));
-}
-
-/// The message failed: its connection broke, or its receiver refused it.
-void Cluster::lose(engine::Event message) {
-  const Tick at = now();
-  measure_lag(message, at);
-  message.cut = true;
-  apply_events(at, {&message, 1});
-}
-
-std::vector<Version> Cluster::versions(NodeId node) {
-  const measure::Ledger& ledger = engine_.ledger();
-  std::vector<Version> held;
-  for (Slot slot = 0; slot < ledger.opened(); ++slot)
-    if (ledger.holds(slot, node)) held.push_back(ledger.version(slot));
-  std::ranges::sort(held);
-  return held;
-}
-
-std::map<std::string, std::string> Cluster::state(NodeId node) {
-  return engine_.ledger().state().values(node, engine_.ledger().holding());
-}
-
-std::optional<Version> Cluster::write(NodeId node, Entry entry) {
-  const std::optional<Version> version = engine_.write_outside(now(), node, std::move(entry));
-  if (version) follow_changes();
-  return version;
-}
-
-const char* Cluster::date() {
-  const std::int64_t second = std::time(nullptr);
-  if (second != date_second_) {
-    date_second_ = second;
-    evutil_date_rfc1123(date_, sizeof date_, nullptr);
-  }
-  return date_;
-}
+void Cluster::add_lag(NodeId node, Tick due) { lag_.add(clock_.lag(std::max(due, nodes_[node].held_until))); }
 
 measure::Outcome run(const scenario::Scenario& scenario, engine::Observer& observer) {
   return Cluster(scenario, observer).run();

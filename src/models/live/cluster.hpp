@@ -2,17 +2,25 @@
 
 // The live world. Each node is an HTTP server on 127.0.0.1, and one client sends all messages. All of them
 // run on one event loop in one thread.
+//
+//   protocol -> faults -> encode -> libcurl == request ==> libevent -> decode -> protocol -> ledger
+//   protocol <------------ decode <- libcurl <= response == libevent <- encode <- faults
+//
+// cluster.cpp has the loop and the clock. cluster_messages.cpp follows a message along these arrows.
 
 #include <chrono>
-#include <functional>
+#include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "engine/engine.hpp"
 #include "measure/lag_meter.hpp"
 #include "models/live/client.hpp"
+#include "models/live/clock.hpp"
 #include "models/live/control.hpp"
+#include "models/live/decoder.hpp"
 #include "models/live/http.hpp"
 #include "models/live/loop.hpp"
 #include "models/live/node_server.hpp"
@@ -20,17 +28,24 @@
 
 namespace hearsay::live {
 
+enum class ClockMode {
+  waiting,  ///< For a run that has a verdict. The machine's lag is left out, and its failures end the run.
+  wall,     ///< For a cluster that people use. It goes on, whatever the machine does.
+};
+
 class Cluster final : private NodeHandler {
  public:
   /// Starts all nodes. Time 0 is when the constructor returns. Throws CannotRun if this machine lacks free
   /// ports or file descriptors. `scenario` and `observer` must outlive the cluster.
-  Cluster(const scenario::Scenario& scenario, engine::Observer& observer);
+  Cluster(const scenario::Scenario& scenario, engine::Observer& observer,
+          ClockMode mode = ClockMode::waiting);
 
   /// Starts the HTTP control interface, and returns its port. Call it at most once, before `run`. Throws
   /// CannotRun as a Listener does.
   std::uint16_t open_to_control(const ControlOptions& options);
 
-  /// Runs to the end, or until the observer interrupts. Call it only once.
+  /// Runs to the end, or until the observer interrupts. Call it only once. With a waiting clock, it throws
+  /// CannotRun if a transfer fails without a fault, or never ends.
   measure::Outcome run();
 
   std::vector<std::uint16_t> ports() const;
@@ -45,50 +60,74 @@ class Cluster final : private NodeHandler {
   std::uint64_t connections() const { return client_.connections(); }
 
  private:
-  bool attends(NodeId node, evhttp_request* request) override;
-  Answer hear(NodeId node, const std::optional<wire::Body>& said, std::string_view ticket) override;
-  void outside_request() override { engine_.count_external_request(); }
+  struct Node {
+    std::unique_ptr<NodeServer> server;
+    std::optional<engine::Event> answer = {};  // It travels in the response that the node is sending.
+    bool has_dropped_response = false;
+    Tick restarted_at = kEver;
+    Tick held_until = 0;  // A fault has held the node up, so its lag counts only from here.
+  };
+
+  // cluster.cpp
+  std::vector<Node> start_nodes();
+  void run_until_done();
+  void apply_due_events();
+  bool must_wait(std::span<const engine::Event> events) const;
+  void apply_events(Tick at, std::span<engine::Event> events);
+  void apply_node_changes();
+  void stop_node(NodeId node);
+  void sleep();
+  void report_progress();
+  void check_machine();
+  void check_descriptor_limit() const;
+  void check_accounts();
+  Tick wall_time() const;
+  Tick next_event() const;
+  Tick next_timer() const;
+  Tick now();
+  Tick event_time();
+  void add_lag(NodeId node, Tick due);
+
+  // cluster_messages.cpp
+  void send_request(const engine::Event& message);
+  bool defer(NodeId node, evhttp_request* request) override;
+  void serve_deferred_requests();
+  bool is_from_peer(NodeId node, std::string_view ticket) const override {
+    return client_.awaits(node, ticket);
+  }
+  GossipResponse on_gossip(NodeId node, const std::optional<wire::Body>& body,
+                           std::string_view ticket) override;
+  GossipResponse on_peer_gossip(NodeId node, const std::optional<wire::Body>& body);
+  GossipResponse on_external_gossip(NodeId node, const wire::Body& body);
+  GossipResponse response_to(const wire::Body& request) const;
+  bool read_responses();
+  void on_response(const TransferResult& response, Tick at);
+  void check_transfer(const TransferResult& response) const;
+  void on_other_request() override { engine_.count_external_request(); }
   std::vector<Version> versions(NodeId node) override;
   std::map<std::string, std::string> state(NodeId node) override;
   std::optional<Version> write(NodeId node, Entry entry) override;
-  const char* date() override;
-
-  void step();
-  void catch_up();
-  void carry(const engine::Event& message);
-  void apply_events(Tick at, std::span<engine::Event> events);
-  void follow_changes();
-  void take_down(NodeId node);
-  void serve();
-  void lose(engine::Event message);
-  void measure_lag(const engine::Event& message, Tick at);
-  Answer receive_external(NodeId node, const wire::Body& said);
-  Versions known(const std::vector<wire::Range>& ranges) const;
-  Answer reply(bool to_number) const;
-  void wait();
-  void mind_files() const;
-  Tick now() const;
 
   const scenario::Scenario& scenario_;
   engine::Observer& observer_;
+  const bool clock_waits_;
   Loop loop_;
-  std::vector<std::unique_ptr<NodeServer>> servers_;
+  std::vector<Node> nodes_;
   Client client_;
   engine::Engine engine_;
-  std::vector<Parcel> lost_;
-  engine::Inbox<evhttp_request*> inbox_;
-  // For each node: until when a fault kept it from handling messages. The lag of a message counts only from
-  // then on.
-  std::vector<Tick> excused_until_;
+  Decoder decoder_{engine_};
+  engine::Inbox<evhttp_request*> deferred_{engine_.nodes()};
+  std::span<engine::Event> taken_;  // These events of the next instant wait for earlier requests.
+  ScenarioClock clock_;
   measure::LagMeter lag_;
-  Tick next_watch_ = 0;
-  std::uint64_t turned_away_ = connections_turned_away();  // the count when this cluster started
-  bool hurry_ = false;                                     // the client has more to do at once
-  bool interrupted_ = false;
-  std::int64_t date_second_ = -1;
-  char date_[40] = {};
-  std::chrono::steady_clock::time_point started_;
   measure::CommitLatencies latencies_;
+  bool skips_idle_time_ = false;
+  bool interrupted_ = false;
+  Tick next_report_ = 0;  // wall time
+  std::uint64_t delivered_at_report_ = 0;
+  std::deque<Tick> report_times_;  // the scenario times of the last reports
+  std::uint64_t turned_away_before_ = connections_turned_away();
+  std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
   std::unique_ptr<Control> control_;  // null: there is no control interface
 };
 

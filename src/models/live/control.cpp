@@ -25,7 +25,7 @@ Control::Control(const ControlOptions& options, const scenario::Scenario& scenar
   if (recorder_ != nullptr) feed_.emplace(scenario, *recorder_, !options.watch_only);
 }
 
-void Control::tell() {
+void Control::update_viewers() {
   if (!feed_) return;
   std::vector<Slot> spreading;
   for (const auto& [version, spread] : recorder_->spreads())

@@ -38,8 +38,8 @@ class Control final : private control::Controlled {
 
   std::uint16_t port() const { return server_.port(); }
 
-  /// Sends news of versions and the cluster's status to browsers. Call it several times a second.
-  void tell();
+  /// Sends updates of versions and the cluster's status to browsers. Call it several times a second.
+  void update_viewers();
 
  private:
   control::Status status() override;

@@ -67,11 +67,14 @@ void reply(evhttp_request* request, const control::Response& response) {
 }  // namespace
 
 ControlServer::ControlServer(std::uint16_t port, Loop& loop, control::Api& api, Viewers* viewers)
-    : listener_(port, "--control 127.0.0.1:0"), loop_(loop), api_(api), viewers_(viewers) {
+    : listener_(port, "--control 127.0.0.1:0"),
+      loop_(loop),
+      api_(api),
+      viewers_(viewers),
+      http_(loop, listener_.descriptor(),
+            {.body_bytes = 2 * control::kMostBody, .header_bytes = 2 * kMaxHeaderBytes},
+            &ControlServer::handle, this) {
   listener_.listen();
-  http_ =
-      serve(loop_, listener_.descriptor(), {.body = 2 * control::kMostBody, .headers = 2 * kMaxHeaderBytes},
-            &ControlServer::handle, this);
 }
 
 void ControlServer::handle(evhttp_request* request, void* self) {

@@ -30,7 +30,7 @@ class ControlServer {
   Loop& loop_;
   control::Api& api_;
   Viewers* viewers_;
-  Http http_;
+  HttpServer http_;
 };
 
 }  // namespace hearsay::live

@@ -21,9 +21,7 @@
 namespace hearsay::live {
 namespace {
 
-constexpr int kIdleSeconds = 300;
 constexpr std::uint16_t kAllMethods = 0x1FF;
-constexpr std::size_t kMostUnread = std::size_t{3} << 20;  // for each connection: more than any request has
 
 /// A spare file descriptor. Without a free one, a new connection can be neither accepted nor refused, and the
 /// event loop would report it again and again. The spare one serves to accept that connection and close it.
@@ -52,9 +50,9 @@ class Reserve {
 thread_local Reserve reserve;
 
 /// Limits what is buffered for a client that keeps sending requests and never reads the responses.
-bufferevent* connection(event_base* base, void*) {
-  bufferevent* stream = bufferevent_socket_new(base, -1, 0);
-  if (stream != nullptr) bufferevent_setwatermark(stream, EV_READ, 0, kMostUnread);
+bufferevent* new_connection(event_base* base, void* max_bytes) {
+  bufferevent* stream = bufferevent_socket_new(base, -1, BEV_OPT_CLOSE_ON_FREE);
+  if (stream != nullptr) bufferevent_setwatermark(stream, EV_READ, 0, *static_cast<std::size_t*>(max_bytes));
   return stream;
 }
 
@@ -62,25 +60,31 @@ void on_accept_failed(evconnlistener* listener, void*) { reserve.turn_away(evcon
 
 }  // namespace
 
-void FreeHttp::operator()(evhttp* freed) const { evhttp_free(freed); }
+void HttpServer::FreeHttp::operator()(evhttp* http) const { evhttp_free(http); }
 
-Http serve(Loop& loop, int listening, const HttpLimits& limits, void (*handle)(evhttp_request*, void*),
-           void* self) {
-  Http http(evhttp_new(loop.base()));
+HttpServer::HttpServer(Loop& loop, int listening, const HttpLimits& limits,
+                       void (*handle)(evhttp_request*, void*), void* self)
+    : http_(evhttp_new(loop.base())) {
+  evhttp* const http = http_.get();
   if (http == nullptr) throw std::bad_alloc();
-  evhttp_set_allowed_methods(http.get(), kAllMethods);
-  evhttp_set_max_body_size(http.get(), static_cast<ev_ssize_t>(limits.body));
-  evhttp_set_max_headers_size(http.get(), static_cast<ev_ssize_t>(limits.headers));
-  evhttp_set_timeout(http.get(), kIdleSeconds);
-  evhttp_set_default_content_type(http.get(), nullptr);
-  evhttp_set_gencb(http.get(), handle, self);
-  evhttp_set_bevcb(http.get(), &connection, nullptr);
+  set_max_body_bytes(limits.body_bytes);
+  evhttp_set_allowed_methods(http, kAllMethods);
+  evhttp_set_max_headers_size(http, static_cast<ev_ssize_t>(limits.header_bytes));
+  evhttp_set_timeout(http, limits.idle_seconds);
+  evhttp_set_default_content_type(http, nullptr);
+  evhttp_set_gencb(http, handle, self);
+  evhttp_set_bevcb(http, &new_connection, &max_buffered_bytes_);
   evconnlistener* listener =
       evconnlistener_new(loop.base(), nullptr, nullptr, LEV_OPT_CLOSE_ON_EXEC, 0, listening);
-  if (listener == nullptr || evhttp_bind_listener(http.get(), listener) == nullptr) throw std::bad_alloc();
+  if (listener == nullptr || evhttp_bind_listener(http, listener) == nullptr) throw std::bad_alloc();
   evconnlistener_set_error_cb(listener, &on_accept_failed);
   reserve.hold();
-  return http;
+}
+
+// libevent takes a body out of the buffer only when it is whole.
+void HttpServer::set_max_body_bytes(std::size_t bytes) {
+  evhttp_set_max_body_size(http_.get(), static_cast<ev_ssize_t>(bytes));
+  max_buffered_bytes_ = bytes + bytes / 2;
 }
 
 std::uint64_t connections_turned_away() { return reserve.turned_away(); }

@@ -15,25 +15,37 @@ namespace hearsay::live {
 
 class Loop;
 
-struct FreeHttp {
-  void operator()(evhttp* freed) const;
-};
-using Http = std::unique_ptr<evhttp, FreeHttp>;
-
-/// How many bytes of a request libevent reads. It refuses a longer request with an error page of its own. To
-/// send a better error, a server sets these limits to twice what it accepts.
+/// libevent refuses a request that exceeds the two sizes with an error page of its own. To send a better
+/// error, a server sets them higher than what it accepts.
 struct HttpLimits {
-  std::size_t body;
-  std::size_t headers;
+  std::size_t body_bytes;
+  std::size_t header_bytes;
+  int idle_seconds = 300;  ///< The server closes a connection that is silent for so long.
 };
 
 /// The most bytes that our servers accept as request line and headers.
 inline constexpr std::size_t kMaxHeaderBytes = 8192;
 
-/// Serves all connections to the listening socket `listening` until the result is freed. Calls `handle` with
-/// `self` for each request. If no file descriptor is left for a connection, closes it.
-Http serve(Loop& loop, int listening, const HttpLimits& limits, void (*handle)(evhttp_request*, void*),
-           void* self);
+/// Serves all connections to a listening socket. If no file descriptor is left for a connection, it closes
+/// that one. The destructor closes all connections, but not the listening socket.
+class HttpServer {
+ public:
+  /// Calls `handle` with `self` for each request.
+  HttpServer(Loop& loop, int listening, const HttpLimits& limits, void (*handle)(evhttp_request*, void*),
+             void* self);
+  HttpServer(HttpServer&&) = delete;
+
+  /// The limit holds for connections that are opened from now on.
+  void set_max_body_bytes(std::size_t bytes);
+
+ private:
+  struct FreeHttp {
+    void operator()(evhttp* http) const;
+  };
+
+  std::unique_ptr<evhttp, FreeHttp> http_;
+  std::size_t max_buffered_bytes_ = 0;  // of one connection
+};
 
 /// How many connections this thread has closed because no file descriptor was left.
 std::uint64_t connections_turned_away();

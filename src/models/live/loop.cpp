@@ -7,6 +7,7 @@
 #include <new>
 #include <utility>
 
+#include "base/errors.hpp"
 #include "models/live/libraries.hpp"
 
 namespace hearsay::live {
@@ -30,6 +31,10 @@ event_base* make_base() {
 
 void FreeEvent::operator()(event* freed) const { event_free(freed); }
 
+void add_event(const Event& event, const timeval* timeout) {
+  if (event_add(event.get(), timeout) != 0) throw CannotRun("libevent cannot watch a socket or a timer");
+}
+
 // Without SIGPIPE, writing to a closed connection is an error of that write, not the end of the process.
 Loop::Loop()
     : base_(make_base()),
@@ -43,11 +48,11 @@ Loop::~Loop() {
   event_base_free(base_);
 }
 
-void Loop::turn(Duration most) {
+void Loop::turn(Duration longest) {
   rethrow();
-  const timeval timeout = {most / kSecond, most % kSecond};
-  event_add(timer_.get(), &timeout);
-  event_base_loop(base_, EVLOOP_ONCE);
+  const timeval timeout = {longest / kSecond, longest % kSecond};
+  add_event(timer_, &timeout);
+  if (event_base_loop(base_, EVLOOP_ONCE) < 0) throw CannotRun("the event loop of libevent failed");
   rethrow();
 }
 

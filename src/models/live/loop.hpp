@@ -7,6 +7,7 @@
 
 struct event;
 struct event_base;
+struct timeval;
 
 namespace hearsay::live {
 
@@ -14,6 +15,9 @@ struct FreeEvent {
   void operator()(event* freed) const;
 };
 using Event = std::unique_ptr<event, FreeEvent>;
+
+/// Makes an event pending. Throws CannotRun if libevent refuses.
+void add_event(const Event& event, const timeval* timeout = nullptr);
 
 /// An event loop. Its callbacks are called by C code, which exceptions must not cross, so `guard` carries
 /// them to `turn`. Use it on one thread.
@@ -36,8 +40,8 @@ class Loop {
     }
   }
 
-  /// Handles the events that are ready. If there are none, waits for one, but no longer than `most`.
-  void turn(Duration most);
+  /// Handles the events that are ready. If there are none, waits for one, but no longer than `longest`.
+  void turn(Duration longest);
 
  private:
   void keep(std::exception_ptr thrown) noexcept;

@@ -7,40 +7,40 @@
 
 #include <new>
 
+#include "models/live/libraries.hpp"
+
 namespace hearsay::live {
 
 Multi::Multi(Loop& loop, long connections)
-    : loop_(loop), multi_(curl_multi_init()), timer_(evtimer_new(loop.base(), &Multi::on_timeout, this)) {
+    : loop_(loop), timer_(evtimer_new(loop.base(), &Multi::on_timeout, this)), multi_(curl_multi_init()) {
   if (multi_ == nullptr || timer_ == nullptr) throw std::bad_alloc();
-  curl_multi_setopt(multi_, CURLMOPT_SOCKETFUNCTION, &Multi::on_socket);
-  curl_multi_setopt(multi_, CURLMOPT_SOCKETDATA, this);
-  curl_multi_setopt(multi_, CURLMOPT_TIMERFUNCTION, &Multi::on_timer);
-  curl_multi_setopt(multi_, CURLMOPT_TIMERDATA, this);
-  curl_multi_setopt(multi_, CURLMOPT_MAXCONNECTS, connections);
-  curl_multi_setopt(multi_, CURLMOPT_PIPELINING, long{CURLPIPE_NOTHING});
+  check_curl(curl_multi_setopt(multi_.get(), CURLMOPT_SOCKETFUNCTION, &Multi::on_socket));
+  check_curl(curl_multi_setopt(multi_.get(), CURLMOPT_SOCKETDATA, this));
+  check_curl(curl_multi_setopt(multi_.get(), CURLMOPT_TIMERFUNCTION, &Multi::on_timer));
+  check_curl(curl_multi_setopt(multi_.get(), CURLMOPT_TIMERDATA, this));
+  check_curl(curl_multi_setopt(multi_.get(), CURLMOPT_MAXCONNECTS, connections));
+  check_curl(curl_multi_setopt(multi_.get(), CURLMOPT_PIPELINING, long{CURLPIPE_NOTHING}));
 }
-
-Multi::~Multi() { curl_multi_cleanup(multi_); }
 
 void Multi::add(CURL* easy) {
-  curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, &Multi::on_open);
-  curl_easy_setopt(easy, CURLOPT_CLOSESOCKETFUNCTION, &Multi::on_close);
-  curl_easy_setopt(easy, CURLOPT_CLOSESOCKETDATA, this);
-  curl_multi_add_handle(multi_, easy);
+  check_curl(curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, &Multi::on_open));
+  check_curl(curl_easy_setopt(easy, CURLOPT_CLOSESOCKETFUNCTION, &Multi::on_close));
+  check_curl(curl_easy_setopt(easy, CURLOPT_CLOSESOCKETDATA, this));
+  check_curl(curl_multi_add_handle(multi_.get(), easy));
 }
 
-void Multi::remove(CURL* easy) { curl_multi_remove_handle(multi_, easy); }
+CURLMcode Multi::remove(CURL* easy) { return curl_multi_remove_handle(multi_.get(), easy); }
 
-void Multi::kick() {
-  if (!kick_due_) return;
-  kick_due_ = false;
+void Multi::run_timers() {
+  if (!is_timer_due_) return;
+  is_timer_due_ = false;
   int running = 0;
-  curl_multi_socket_action(multi_, CURL_SOCKET_TIMEOUT, 0, &running);
+  check_curl(curl_multi_socket_action(multi_.get(), CURL_SOCKET_TIMEOUT, 0, &running));
 }
 
-CURL* Multi::next_over(CURLcode& result) {
+CURL* Multi::next_finished(CURLcode& result) {
   int left = 0;
-  while (const CURLMsg* message = curl_multi_info_read(multi_, &left)) {
+  while (const CURLMsg* message = curl_multi_info_read(multi_.get(), &left)) {
     if (message->msg != CURLMSG_DONE) continue;
     result = message->data.result;
     return message->easy_handle;
@@ -60,11 +60,11 @@ void Multi::watch(curl_socket_t socket, int what) {
   if (is_new) watch = make_watch(socket);
   watch.wants_read = what == CURL_POLL_IN || what == CURL_POLL_INOUT;
   if (watch.wants_read && !watch.reading) {
-    event_add(watch.read.get(), nullptr);
+    add_event(watch.read);
     watch.reading = true;
   }
   watch.wants_write = what == CURL_POLL_OUT || what == CURL_POLL_INOUT;
-  if (watch.wants_write) event_add(watch.write.get(), nullptr);
+  if (watch.wants_write) add_event(watch.write);
 }
 
 Multi::Watch Multi::make_watch(curl_socket_t socket) {
@@ -89,7 +89,7 @@ void Multi::read(curl_socket_t socket) {
     return;
   }
   int running = 0;
-  curl_multi_socket_action(multi_, socket, CURL_CSELECT_IN, &running);
+  check_curl(curl_multi_socket_action(multi_.get(), socket, CURL_CSELECT_IN, &running));
 }
 
 void Multi::on_writable(int socket, short, void* self) {
@@ -99,9 +99,9 @@ void Multi::on_writable(int socket, short, void* self) {
 
 void Multi::write(curl_socket_t socket) {
   int running = 0;
-  curl_multi_socket_action(multi_, socket, CURL_CSELECT_OUT, &running);
+  check_curl(curl_multi_socket_action(multi_.get(), socket, CURL_CSELECT_OUT, &running));
   const auto found = watches_.find(socket);
-  if (found != watches_.end() && found->second.wants_write) event_add(found->second.write.get(), nullptr);
+  if (found != watches_.end() && found->second.wants_write) add_event(found->second.write);
 }
 
 // Closes connections by reset. So none stays in TIME_WAIT, and repeated runs do not use up the free ports.
@@ -114,13 +114,13 @@ int Multi::on_open(void*, curl_socket_t socket, curlsocktype) {
 int Multi::on_timer(CURLM*, long timeout_ms, void* self) {
   auto* multi = static_cast<Multi*>(self);
   event* timer = multi->timer_.get();
-  multi->kick_due_ = timeout_ms == 0;
+  multi->is_timer_due_ = timeout_ms == 0;
   if (timeout_ms <= 0) return event_del(timer);
   const timeval timeout = {timeout_ms / 1000, timeout_ms % 1000 * 1000};
   return event_add(timer, &timeout);
 }
 
-void Multi::on_timeout(int, short, void* self) { static_cast<Multi*>(self)->kick_due_ = true; }
+void Multi::on_timeout(int, short, void* self) { static_cast<Multi*>(self)->is_timer_due_ = true; }
 
 int Multi::on_close(void* self, curl_socket_t socket) {
   static_cast<Multi*>(self)->watches_.erase(socket);

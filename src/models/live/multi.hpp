@@ -2,6 +2,7 @@
 
 #include <curl/curl.h>
 
+#include <memory>
 #include <unordered_map>
 
 #include "models/live/loop.hpp"
@@ -13,20 +14,18 @@ class Multi {
  public:
   /// `connections`: how many it keeps open between transfers. `loop` must outlive it.
   Multi(Loop& loop, long connections);
-  ~Multi();
   Multi(const Multi&) = delete;
   Multi& operator=(const Multi&) = delete;
 
-  /// Adds a transfer, which the next `kick` starts. Remove `easy` before it is freed, and never add it to
-  /// another Multi.
+  /// Adds a transfer, which the next `run_timers` starts. Remove `easy` before it is freed.
   void add(CURL* easy);
-  void remove(CURL* easy);
+  CURLMcode remove(CURL* easy);
 
   /// Starts the transfers that were added, and handles timers that ran out.
-  void kick();
+  void run_timers();
 
   /// Returns a finished transfer and sets `result`. Returns null if there is none.
-  CURL* next_over(CURLcode& result);
+  CURL* next_finished(CURLcode& result);
 
  private:
   // A socket stays registered while its connection lives, even if it is idle. Registering it for each
@@ -37,6 +36,10 @@ class Multi {
     bool reading = false;
     bool wants_read = false;
     bool wants_write = false;
+  };
+
+  struct FreeMulti {
+    void operator()(CURLM* multi) const { curl_multi_cleanup(multi); }
   };
 
   static int on_socket(CURL* easy, curl_socket_t socket, int what, void* self, void* unused);
@@ -53,10 +56,10 @@ class Multi {
   Watch make_watch(curl_socket_t socket);
 
   Loop& loop_;
-  CURLM* multi_;
   Event timer_;
-  bool kick_due_ = false;
+  bool is_timer_due_ = false;
   std::unordered_map<curl_socket_t, Watch> watches_;
+  std::unique_ptr<CURLM, FreeMulti> multi_;  // It is freed first, since its callbacks use the other members.
 };
 
 }  // namespace hearsay::live

@@ -22,18 +22,21 @@ struct evhttp_request;
 
 namespace hearsay::live {
 
-/// What a node answers to a message.
-struct Answer {
+/// The header that says which message of a peer a request is.
+inline constexpr const char* kTicketHeader = "Hearsay-Ticket";
+
+/// How a node responds to PUT /gossip.
+struct GossipResponse {
   enum class Kind {
-    learned,  ///< the message was a plain version that the node lacked
-    known,    ///< the message was a plain version that the node had
-    json,     ///< the answer is the JSON in `text`
-    full,     ///< the cluster takes no more versions
-    retired,  ///< the sender gave the message up before it arrived; it was ignored
-    unheard,  ///< the sender gets no response: the connection is cut
-    wrong,    ///< the body was not a valid message
+    learned,       ///< The body was a plain version that the node lacked.
+    known,         ///< The body was a plain version that the node had.
+    json,          ///< The response is `body`.
+    full,          ///< The cluster takes no more versions.
+    stale_ticket,  ///< The ticket names no message that is on its way, so the node ignored the request.
+    dropped,       ///< A fault drops the response: the node closes the connection.
+    invalid,       ///< The body was no valid message.
   } kind;
-  std::string text = {};
+  std::string body = {};
 };
 
 /// What a NodeServer asks of the cluster. All calls come on the thread of the event loop.
@@ -41,16 +44,20 @@ class NodeHandler {
  public:
   virtual ~NodeHandler() = default;
 
-  /// A request reached `node`. Returns false if a fault keeps the node from handling it now. Then the handler
-  /// must call `NodeServer::attend` later, unless the server stops before: that ends the request.
-  virtual bool attends(NodeId node, evhttp_request* request) = 0;
+  /// A request has reached `node`. Returns true if the node is paused or slow. Then the handler must call
+  /// `NodeServer::respond` later, unless the server stops before: that ends the request.
+  virtual bool defer(NodeId node, evhttp_request* request) = 0;
 
-  /// `node` received a message. `said` is empty if the body was not a valid message. `ticket` is the
-  /// request's ticket header. It is empty for most outside clients, but they may also make one up.
-  virtual Answer hear(NodeId node, const std::optional<wire::Body>& said, std::string_view ticket) = 0;
+  /// Whether the ticket names a message of a peer that is on its way to `node`.
+  virtual bool is_from_peer(NodeId node, std::string_view ticket) const = 0;
 
-  /// The node received any other request. Only outside clients send those.
-  virtual void outside_request() = 0;
+  /// `node` handles PUT /gossip. `body` is empty if it was no valid message. Most external clients send no
+  /// ticket, but they may make one up.
+  virtual GossipResponse on_gossip(NodeId node, const std::optional<wire::Body>& body,
+                                   std::string_view ticket) = 0;
+
+  /// The node handles any other request. Only external clients send those.
+  virtual void on_other_request() = 0;
 
   /// The versions that `node` holds, ascending.
   virtual std::vector<Version> versions(NodeId node) = 0;
@@ -61,24 +68,18 @@ class NodeHandler {
   /// A client writes an entry at `node`. Returns the version that carries the entry, or nothing if the
   /// cluster takes no more.
   virtual std::optional<Version> write(NodeId node, Entry entry) = 0;
-
-  /// The value for Date headers: the current second.
-  virtual const char* date() = 0;
 };
 
-/// The most bytes of a message's body: as JSON, and as a plain version. One JSON message may carry all that
-/// clients ever wrote (measure::State::kMostBytes).
+/// The most bytes of a message's body: as JSON from an external client, and as a plain version.
 inline constexpr std::size_t kMaxJsonBodyBytes = std::size_t{2} << 20;
 inline constexpr std::size_t kMaxPlainBodyBytes = 1024;
-
-/// How many versions one message of an outside client may tell.
-inline constexpr Version kMaxNewVersions = 10'000;
 
 class NodeServer {
  public:
   /// Starts to serve node `id` on `port`; 0 takes a free port. `loop` and `handler` must outlive the server.
   /// Throws CannotRun as a Listener does.
-  NodeServer(NodeId id, std::uint16_t port, Loop& loop, NodeHandler& handler);
+  NodeServer(NodeId id, std::uint16_t port, Loop& loop, NodeHandler& handler,
+             bool closes_idle_connections = true);
   ~NodeServer();
   NodeServer(NodeServer&&) = delete;
 
@@ -88,16 +89,20 @@ class NodeServer {
   /// Serves again, after `stop`.
   void start();
 
-  /// Handles a request that had to wait.
-  void attend(evhttp_request* request);
+  /// Handles a request that was deferred.
+  void respond(evhttp_request* request);
+
+  /// A peer is about to send a body of this size. If that exceeds kMaxJsonBodyBytes, it needs a new
+  /// connection.
+  void expect_body(std::size_t bytes);
 
   std::uint16_t port() const { return listener_.port(); }
 
  private:
-  static void handle(evhttp_request* request, void* self);
-  void gossip(evhttp_request* request);
-  void versions(evhttp_request* request);
-  void state(evhttp_request* request, std::string_view path);
+  static void on_request(evhttp_request* request, void* self);
+  void serve_gossip(evhttp_request* request);
+  void serve_versions(evhttp_request* request);
+  void serve_keys(evhttp_request* request, std::string_view path);
   void write(evhttp_request* request, Entry entry);
   void refuse_method(evhttp_request* request, const char* allowed);
   void reply(evhttp_request* request, int status, const char* reason, std::string_view text,
@@ -107,7 +112,8 @@ class NodeServer {
   Listener listener_;
   Loop& loop_;
   NodeHandler& handler_;
-  Http http_;
+  HttpLimits limits_ = {.body_bytes = kMaxJsonBodyBytes, .header_bytes = 2 * kMaxHeaderBytes};
+  std::optional<HttpServer> http_;  // empty while the node is down
 };
 
 }  // namespace hearsay::live

@@ -14,7 +14,7 @@ namespace hearsay::live {
 namespace {
 
 /// The most bytes of events that may wait for one browser: some thousand versions of a small cluster.
-constexpr std::size_t kMostUntold = std::size_t{1} << 20;
+constexpr std::size_t kMaxUnsentBytes = std::size_t{1} << 20;
 
 constexpr const char* kPolicy =
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:";
@@ -86,7 +86,7 @@ void Viewers::tell(std::string_view event, const std::string& data) {
   const std::unique_ptr<evbuffer, decltype(&evbuffer_free)> chunk(evbuffer_new(), &evbuffer_free);
   std::vector<evhttp_connection*> slow;
   for (const auto& [connection, request] : listening_) {
-    if (unread(connection) > kMostUntold) {
+    if (unread(connection) > kMaxUnsentBytes) {
       slow.push_back(connection);
       continue;
     }

@@ -25,7 +25,7 @@ measure::Outcome run_event_by_event(const scenario::Scenario& scenario, engine::
   engine::Pulse pulse(observer);
   const auto progress = [&engine] { return engine.progress(); };
   bool interrupted = false;
-  while (!engine.done() && !interrupted) {
+  while (!interrupted && (!engine.done() || engine.start_repair())) {
     const std::span<engine::Event> due = engine.take(engine.end());
     if (due.empty()) break;
     interrupted = pulse.interrupted(due.size(), progress);

@@ -8,6 +8,7 @@
 //   program     the version of Hearsay that measured the block
 //   world, nodes, versions, commit, and for programs: time
 //               must be the same as today, or nothing can be compared
+//   clock       "waiting" for live runs, whose clock waits for the machine; without it, they may hold lag
 //   keys        every key of the scenario with its value, to show which keys changed
 //   runs, seed  how many runs; they have seed, seed + 1, …
 //   committed   how many versions each run committed. "3*20 18" is 20 three times, then 18
@@ -23,10 +24,12 @@
 //   signatures  in how many runs each crash or the like came
 //   sum         of all these numbers: it detects edits by hand or by a merge
 //
-// A file has schema 7 only if it has programs. Only those have the keys from `figures` to `signatures`, and
-// may have 0 versions. Schema 6 lacks `findings`, `slowest` and many figures, and schema 5 also `signatures`.
-// So may a block in a newer file. Schemas 3 and 4 measured programs by an earlier method, and schema 4 called
-// that key `members`.
+// A file has schema 8 only if a block has `clock`.
+//
+// Otherwise it has schema 7 only if it has programs. Only those have the keys from `figures` to `signatures`,
+// and may have 0 versions. Schema 6 lacks `findings`, `slowest` and many figures, and schema 5 also
+// `signatures`. So may a block in a newer file. Schemas 3 and 4 measured programs by an earlier method, and
+// schema 4 called that key `members`.
 //
 // Schema 2 has the same keys, but an earlier method measured them (measure/method.hpp).
 // first_schema.hpp describes schema 1. A block of an earlier schema stays as it is until it is measured
@@ -48,6 +51,7 @@ inline constexpr std::string_view kSchemaWithMembers = "hearsay/baseline/4";
 inline constexpr std::string_view kSchemaOfPrograms = "hearsay/baseline/5";
 inline constexpr std::string_view kSchemaWithSignatures = "hearsay/baseline/6";
 inline constexpr std::string_view kSchemaWithFindings = "hearsay/baseline/7";
+inline constexpr std::string_view kSchemaWithClock = "hearsay/baseline/8";
 
 /// Limits on a baseline, so that reading one cannot exhaust memory: runs of a scenario, numbers in the file,
 /// and bytes of the file.
@@ -61,7 +65,8 @@ struct Block {
   std::string commit;  ///< "all" or "alive"
   std::map<std::string, std::string> keys = {};
   verdict::Figures figures = {};
-  std::string time = {};  ///< "virtual" or "real" for a user's program; else empty
+  std::string time = {};     ///< "virtual" or "real" for a user's program; else empty
+  bool clock_waits = false;  ///< Its live runs left out the lag of the machine.
   measure::Method method = measure::Method::present;
   std::string earlier =
       {};  ///< of an earlier schema: the whole block as JSON, which is written back unchanged

@@ -25,7 +25,8 @@ constexpr std::string_view kSchemas = "hearsay/baseline/";
 /// The number of a schema is that of the method that measured it, up to 3.
 Method method_of(const Object& object) {
   const std::string schema = object.text("schema");
-  if (schema == kSchemaOfPrograms || schema == kSchemaWithSignatures || schema == kSchemaWithFindings)
+  if (schema == kSchemaOfPrograms || schema == kSchemaWithSignatures || schema == kSchemaWithFindings ||
+      schema == kSchemaWithClock)
     return Method::present;
   if (schema == kSchemaWithMembers) return Method::third;
   for (const Method method : {Method::first, Method::second, Method::third})
@@ -35,7 +36,7 @@ Method method_of(const Object& object) {
     object.refuse(
         "schema",
         fmt::format("{} is of a newer release of Hearsay; this release reads up to \"{}\"; upgrade Hearsay",
-                    quote(shortened(schema)), kSchemaWithFindings));
+                    quote(shortened(schema)), kSchemaWithClock));
   object.refuse("schema", fmt::format("must be \"{}\", not {}; measure again with --update into another file",
                                       kSchema, quote(shortened(schema))));
 }
@@ -115,10 +116,10 @@ Block read_block(const Object& object, Method method, std::uint64_t& numbers_lef
     object.allow({"schema", "program", "world", "commit", "nodes", "versions", "runs", "seed", "keys", "unit",
                   "first", "fresh"});
   else
-    object.allow({"schema", "program",      "world",   "commit",     "nodes",    "versions",
-                  "runs",   "seed",         "keys",    "committed",  "learned",  "reached",
-                  "sent",   "acknowledged", "latency", "within",     "expected", "sum",
-                  "time",   "members",      "figures", "signatures", "findings", "slowest"});
+    object.allow({"schema",     "program",  "world",     "commit",  "nodes",   "versions", "runs",
+                  "seed",       "keys",     "committed", "learned", "reached", "sent",     "acknowledged",
+                  "latency",    "within",   "expected",  "sum",     "time",    "members",  "figures",
+                  "signatures", "findings", "slowest",   "clock"});
   constexpr std::uint64_t kAny = ~std::uint64_t{0};
   Block block{.program = object.text("program"),
               .world = object.text("world"),
@@ -128,6 +129,7 @@ Block read_block(const Object& object, Method method, std::uint64_t& numbers_lef
   if (method == Method::third && !object.has("time") && !object.has("acknowledged"))
     block.method = Method::present;  // of a model
   if (object.has("time")) block.time = one_of(object, "time", "virtual", "real");
+  block.clock_waits = object.has("clock") && one_of(object, "clock", "waiting", "wall") == "waiting";
   block.figures = {.seed = object.number("seed", 0, kAny),
                    .nodes = static_cast<std::uint32_t>(object.number("nodes", 1, kMaxNodes)),
                    .versions = object.number(

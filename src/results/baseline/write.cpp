@@ -47,6 +47,7 @@ Json object(const Block& block) {
               {"expected", expected},
               {"sum", sum_of(figures)}};
   if (!block.time.empty()) all["time"] = block.time;
+  if (block.clock_waits) all["clock"] = "waiting";
   if (!figures.acknowledged.empty()) all["acknowledged"] = coded(figures.acknowledged);
   for (const auto& [name, row] : figures.named) all["figures"][name] = coded(row, true);
   if (figures.findings) {
@@ -60,6 +61,8 @@ Json object(const Block& block) {
 
 /// Returns the oldest schema that can hold the blocks.
 std::string_view schema_of(const Baseline& baseline) {
+  if (std::ranges::any_of(baseline, [](const auto& each) { return each.second.clock_waits; }))
+    return kSchemaWithClock;
   std::string_view schema = kSchema;
   for (const auto& [name, block] : baseline) {
     if (block.figures.findings) return kSchemaWithFindings;

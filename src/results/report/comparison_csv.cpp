@@ -35,7 +35,7 @@ std::vector<std::string> header(const Comparison& comparison) {
   for (const checks::Figure* figure : figures_in(comparison))
     names.push_back(std::string(figure->name) + (figure->unit == checks::Figure::Unit::time ? "_ms" : ""));
   for (const LossName& unit : kLossNames) names.emplace_back(unit.key);
-  names.insert(names.end(), {"dropping_faults", "loss_without_partitions", "failing_runs"});
+  names.insert(names.end(), {"dropping_faults", "loss_without_partitions", "failing_runs", "clock_wait_ms"});
   return names;
 }
 
@@ -84,6 +84,7 @@ std::vector<std::string> values(const Comparison& comparison,
   all.push_back(fmt::format("{}", fmt::join(dropping_faults(row.result), "; ")));
   all.push_back(or_empty(losses_without_cuts(row.result).begin()->second.rate()));
   all.push_back(fmt::to_string(count_failing_runs(row.result)));
+  all.push_back(in_ms(outcome.waited()));
   return all;
 }
 

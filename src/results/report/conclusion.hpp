@@ -33,6 +33,9 @@ struct Note {
   friend bool operator==(const Note&, const Note&) = default;
 };
 
+/// The topic of the note that a live clock has waited for the machine.
+inline constexpr const char* kTopicOfWait = "clock wait";
+
 using Notes = std::vector<Note>;
 
 struct Conclusion {

@@ -11,8 +11,7 @@ using measure::VersionRecord;
 
 constexpr std::string_view kHeader =
     "scenario,world,run,seed,version,end,published_ms,latency_ms,required,holding,learnings,sent,taken,"
-    "refused"
-    "\r\n";
+    "refused,clock_wait_ms\r\n";
 
 std::string latency_field(const VersionRecord& version) {
   if (version.end != measure::End::committed) return "";
@@ -26,11 +25,11 @@ std::uint64_t taken(const VersionRecord& version) {
 }
 
 std::string row(const Result& result, const VersionRecord& version) {
-  return fmt::format("{},{},{},{},{},{},{},{},{},{},{},{},{},{}\r\n", csv_field(result.scenario.name),
+  return fmt::format("{},{},{},{},{},{},{},{},{},{},{},{},{},{},{}\r\n", csv_field(result.scenario.name),
                      csv_field(result.outcome.world), version.run, result.outcome.seed + version.run,
                      version.version, to_string(version.end), milliseconds(version.published),
                      latency_field(version), version.required, version.holding, version.learnings,
-                     version.sent, taken(version), version.refused);
+                     version.sent, taken(version), version.refused, milliseconds(result.outcome.waited()));
 }
 
 }  // namespace

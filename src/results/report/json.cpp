@@ -198,6 +198,7 @@ Json result_object(const Result& result) {
           {"trace_digest", outcome.trace_digest ? Json(to_string(*outcome.trace_digest)) : Json()},
           {"learned_digest", to_string(outcome.learned_digest)},
           {"lag_ms", lag_object(outcome.lag)},
+          {"clock_wait_ms", milliseconds(outcome.waited())},
           {"served", served_object(outcome.served)},
           {"programs", outcome.programs ? programs_object(*outcome.programs, result.scenario) : Json()},
           {"reasons", result.judgement.reasons},

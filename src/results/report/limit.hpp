@@ -33,6 +33,7 @@ struct LimitRow {
   measure::Losses total_losses = {};
   Notes notes = {};
   std::set<std::string> faults_that_hit = {};
+  Duration clock_wait = 0;
 };
 
 /// The same search with a greater fanout.

@@ -20,6 +20,7 @@ Json limit_rows(const Limit& limit) {
                    {"verdict", verdict::to_string(row.verdict)},
                    {"sure", row.sure},
                    {"measured_loss", losses_object(row.total_losses)},
+                   {"clock_wait_ms", milliseconds(row.clock_wait)},
                    {"held", limit.of_runs ? Json(row.held) : Json()},
                    {"watched_ms", limit.of_runs ? Json(milliseconds(row.watched)) : Json()}});
   return all;

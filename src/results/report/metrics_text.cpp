@@ -65,7 +65,8 @@ std::string versions(const Outcome& outcome, const Summary& summary) {
     text += fmt::format("; {} overtaken by newer ones on the way", summary.overtaken);
   if (summary.open > 0) text += fmt::format(", {} open", summary.open);
   if (!outcome.foreign.empty())
-    text += fmt::format("; not checked: {} of other clients", outcome.foreign.size());
+    text += fmt::format("; not checked: {} {}", outcome.foreign.size(),
+                        outcome.messages.foreign > 0 ? "of other clients" : "that nobody published");
   return text;
 }
 

@@ -69,10 +69,16 @@ std::string brief_of(const Conclusion& conclusion) {
   constexpr std::array kNouns = {"failure", "inconclusive result", "warning", "gap"};
   std::string text =
       conclusion.verdict ? fmt::format("Verdict: {}. ", verdict::to_string(*conclusion.verdict)) : "";
-  const Notes& notes = conclusion.notes;
+  Notes notes = conclusion.notes;
   if (notes.empty()) return text;
   text += fmt::format("{} {}", mark_of(notes.front().level), notes.front().sentence());
   if (!text.ends_with('.')) text += '.';
+  // The wait of the clock says how to read all latencies, so no other note may hide it.
+  if (const auto wait = std::ranges::find(notes.begin() + 1, notes.end(), kTopicOfWait, &Note::topic);
+      wait != notes.end()) {
+    text += fmt::format(" {} {}.", mark_of(wait->level), wait->sentence());
+    notes.erase(wait);
+  }
   std::vector<std::string> others;
   for (std::size_t level = 0; level < kNouns.size(); ++level)
     if (const auto count =

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "base/check.hpp"
+#include "base/rounded.hpp"
 #include "base/shown.hpp"
 #include "programs/checks/beliefs.hpp"
 #include "programs/checks/flaws.hpp"
@@ -87,6 +88,17 @@ void add_false_deaths_without_faults(const Result& result, Notes& all) {
                    .topic = std::string(checks::kLateFalseDeaths)});
 }
 
+void add_clock_wait(const measure::Outcome& outcome, Notes& all) {
+  constexpr int kNotablePercent = 5;
+  if (100 * outcome.waited() <= kNotablePercent * outcome.duration) return;
+  all.push_back({.level = Level::warning,
+                 .text = fmt::format("the clock waited {} for the busy machine, beside {} of scenario time. "
+                                     "Latencies leave that wait out",
+                                     rounded_duration(outcome.waited()), rounded_duration(outcome.duration)),
+                 .topic = kTopicOfWait,
+                 .gravity = -1});
+}
+
 }  // namespace
 
 Notes notes_of(const Result& result) {
@@ -100,6 +112,7 @@ Notes notes_of(const Result& result) {
   for (const std::string& bug : result.judgement.bugs) all.push_back({Level::failure, bug_report(bug)});
   add_notes_of_programs(result.outcome, all);
   add_false_deaths_without_faults(result, all);
+  add_clock_wait(result.outcome, all);
   for (const std::string& caveat : verdict::caveats_of(result.scenario, result.outcome))
     all.push_back({Level::warning, caveat});
   if (std::string text = verdict::unchecked(result.scenario).text(); !text.empty())

@@ -92,7 +92,9 @@ TestSuite test_suite(const Result& result) {
   TestSuite suite = {.name = result.scenario.name, .file = result.scenario.file};
   const bool in_real_time = result.outcome.lag.has_value();
   if (in_real_time || result.spent)
-    suite.seconds = static_cast<double>(result.spent.value_or(result.outcome.duration)) / kSecond;
+    suite.seconds =
+        static_cast<double>(result.spent.value_or(result.outcome.duration + result.outcome.waited())) /
+        kSecond;
   suite.properties = properties(result);
   suite.cases.push_back(evidence_case(result.judgement, {.file = suite.file}, result.command));
   const std::vector<verdict::Judged>& judged = result.judgement.expectations;

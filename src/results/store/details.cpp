@@ -130,11 +130,19 @@ struct Declared<measure::Shortfalls> {
 };
 
 template <>
+struct Declared<measure::ClockWait> {
+  using T = measure::ClockWait;
+  static constexpr std::tuple kFields = {store::detail("waited_us", &T::waited),
+                                         store::detail("slack_us", &T::slack)};
+};
+
+template <>
 struct Declared<measure::Outcome> {
   using T = measure::Outcome;
   static constexpr std::tuple kFields = {
       store::detail("foreign", &T::foreign), store::detail("meddled", &T::meddled),
-      store::detail("near_windows", &T::near_windows), store::detail("restarted", &T::restarted)};
+      store::detail("near_windows", &T::near_windows), store::detail("restarted", &T::restarted),
+      store::detail("clock", &T::clock)};
 };
 
 }  // namespace hearsay::record

@@ -221,7 +221,7 @@ std::vector<std::string> earlier_tables(Schema schema) {
   if (schema == Schema::first) std::erase(names, "facts");
   if (schema >= Schema::third) names.insert(names.end(), {"findings", "apart", "behind"});
   if (schema == Schema::fourth) names.emplace_back("members");
-  if (schema == Schema::fifth) names.emplace_back("figures");
+  if (schema >= Schema::fifth) names.emplace_back("figures");
   return names;
 }
 
@@ -237,8 +237,8 @@ std::vector<std::string> tables_in(Database& database, std::string_view column) 
 
 Schema schema_of(Database& database) {
   const std::int64_t version = database.number("PRAGMA user_version");
-  for (const Schema schema :
-       {Schema::first, Schema::second, Schema::third, Schema::fourth, Schema::fifth, Schema::present})
+  for (const Schema schema : {Schema::first, Schema::second, Schema::third, Schema::fourth, Schema::fifth,
+                              Schema::sixth, Schema::present})
     if (version == static_cast<std::int64_t>(schema)) return schema;
   if (version > kSchemaVersion)
     database.refuse(

@@ -105,20 +105,50 @@ Figures all_but_pace(const scenario::Scenario& scenario, const measure::Outcome&
   return figures;
 }
 
-/// Figures to compare with `before`. Versions may take a tenth longer than the latencies in `before`.
+/// Whether the slack of a live clock is the only doubt about an outcome.
+bool has_only_slack(const measure::Outcome& outcome) {
+  return outcome.clock && interference(outcome).empty();
+}
+
+/// Raises each count of `now` that is below `before`, as far as the slack allows: up to that of `best`.
+void forgive_slack(const Figures& before, const Figures& best, Figures& now) {
+  const auto raise = [](const Row& was, const Row& most, Row& is) {
+    for (std::size_t run = 0; run < std::min(was.size(), is.size()); ++run)
+      is[run] = std::max(is[run], std::min(was[run], most[run]));
+  };
+  raise(before.committed, best.committed, now.committed);
+  raise(before.reached, best.reached, now.reached);
+  for (auto& [time, row] : now.within)
+    if (before.within.contains(time)) raise(before.within.at(time), best.within.at(time), row);
+  for (auto& [today, row] : now.facts)
+    for (const auto& [that, was] : before.facts)
+      if (same_expectation(that, today)) raise(was, best.facts.at(today), row);
+}
+
+/// Figures to compare with `before`. Versions may take a tenth longer than the latencies in `before`. A
+/// difference within the slack of a live clock is neither worse nor better.
 Figures figures_after(const Figures& before, const scenario::Scenario& scenario,
                       const measure::Outcome& outcome, Verdict held) {
   Figures figures = all_but_pace(scenario, outcome, held);
+  const Duration slack = has_only_slack(outcome) ? outcome.clock.value().slack : 0;
+  if (slack > 0)
+    forgive_slack(before, all_but_pace(scenario, at_best(outcome), Verdict::inconclusive), figures);
   const measure::Summary summary = measure::summarize(outcome);
   for (const auto& [name, share] : kPace) {
     const auto pace = before.pace.find(name);
     if (pace == before.pace.end()) continue;
-    const double allowed = kLatencyThatMatters * static_cast<double>(pace->second.latency);
-    const double sooner = static_cast<double>(pace->second.latency) / kLatencyThatMatters;
-    figures.pace[name] = {measure::latency(summary, share).value_or(kNever),
-                          committed_by(scenario, outcome, static_cast<Duration>(allowed)),
-                          committed_by(scenario, outcome, static_cast<Duration>(sooner)),
-                          committed_by(scenario, outcome, kSeveralTimes * pace->second.latency)};
+    const Duration was = pace->second.latency;
+    const auto within_or_as_before = [&](Duration time) {
+      return count_good(scenario, outcome, 1, [&](const measure::VersionRecord& version) {
+        return version.latency() <= time || (slack > 0 && version.earliest <= version.published + was) ? 1U
+                                                                                                       : 0U;
+      });
+    };
+    const auto allowed = static_cast<Duration>(kLatencyThatMatters * static_cast<double>(was));
+    const auto sooner = static_cast<Duration>(static_cast<double>(was) / kLatencyThatMatters);
+    figures.pace[name] = {measure::latency(summary, share).value_or(kNever), within_or_as_before(allowed),
+                          committed_by(scenario, outcome, std::min(sooner, was - slack)),
+                          within_or_as_before(kSeveralTimes * was)};
   }
   return figures;
 }
@@ -229,7 +259,7 @@ std::vector<Change> changes(const Figures& before, const scenario::Scenario& sce
     return all;
   };
   std::vector<Change> all = compare(now, Verdict::pass);
-  if (in_doubt(now))
+  if (in_doubt(now) && !has_only_slack(now))
     weigh_doubt(all, compare(at_best(now), Verdict::inconclusive), compare(at_worst(now), Verdict::pass),
                 now);
   for (Change& change : all)

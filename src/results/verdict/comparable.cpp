@@ -16,7 +16,7 @@ bool is_about(std::string_view that, std::initializer_list<std::string_view> met
 }  // namespace
 
 std::vector<std::string> keep_comparable(Figures& figures, const Measuring& measuring) {
-  if (measuring.method == measure::Method::present) return {};
+  if (measuring.method >= measure::Method::fourth) return {};
   if (measuring.method == measure::Method::third) {
     if (!measuring.of_programs) return {};
     figures = {.seed = figures.seed,

@@ -51,8 +51,9 @@ std::string how_to_decide(const Demand& demand, double wrong_fail, const measure
   std::string text = fmt::format("needs about {} more run{}", more, more == 1 ? "" : "s");
   if (outcome.lag)
     text += fmt::format(
-        " ({} s)",
-        (static_cast<std::uint64_t>(outcome.duration) * more / outcome.runs + kSecond - 1) / kSecond);
+        " ({} s)", (static_cast<std::uint64_t>(outcome.duration + outcome.waited()) * more / outcome.runs +
+                    kSecond - 1) /
+                       kSecond);
   return text + fmt::format(": --repeat {}", runs);
 }
 

@@ -166,12 +166,14 @@ Outcome at_worst(const Outcome& outcome) {
 
 std::string interference(const Outcome& outcome) {
   const std::uint64_t told = outcome.meddled + outcome.foreign.size();
+  if (told > 0 && outcome.meddled == 0 && outcome.messages.foreign == 0)
+    return fmt::format("nodes received {} that nobody had published", shown_count(told, "foreign version"));
   return told == 0 ? "" : "external clients sent nodes " + shown_count(told, "version");
 }
 
 bool has_lagged(const Outcome& outcome) {
   constexpr Duration kUsualLag = 10 * kMillisecond;
-  return outcome.lag && outcome.lag->max > kUsualLag &&
+  return outcome.lag && !outcome.clock && outcome.lag->max > kUsualLag &&
          outcome.lag->max > measure::latency(measure::summarize(outcome), 0.5).value_or(0) / 10;
 }
 
@@ -186,6 +188,11 @@ std::string why_unsure(const scenario::Scenario& scenario, const Outcome& outcom
   if (outcome.programs)
     return "at the end nodes still had many messages to read: the program sends more than it, or this "
            "machine, can handle";
+  if (outcome.clock)
+    return fmt::format(
+        "the machine can add up to {} to a live latency, which is enough to decide this; leave that margin, "
+        "or use --world sim",
+        format_duration(outcome.clock->slack));
   return "the machine was too slow to tell; use --world sim, or longer intervals";
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// A slow machine, a foreign client or an interruption can change the outcome of a run. Then an outcome is
+// An inexact time, a foreign client or an interruption can change the outcome of a run. Then an outcome is
 // judged twice: as the best that it may have been, and as the worst. A verdict is sure if both are the same.
 
 #include <string>
@@ -25,7 +25,8 @@ std::string interference(const measure::Outcome& outcome);
 /// Why the verdict is unsure: the end of an explanation.
 std::string why_unsure(const scenario::Scenario& scenario, const measure::Outcome& outcome);
 
-/// Whether the machine was so late that the latencies of a run in real time may be its own.
+/// Whether the machine was so late that the latencies of a run in real time may be its own. That is never so
+/// if the clock has waited for it.
 bool has_lagged(const measure::Outcome& outcome);
 
 }  // namespace hearsay::verdict

@@ -1,0 +1,25 @@
+#include "models/live/clock.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace hearsay::live {
+
+Tick ScenarioClock::advance(Tick wall, Tick oldest_due) {
+  const Tick unhindered = now_ + wall - std::exchange(wall_, wall);
+  now_ = oldest_due == kNever ? unhindered : std::clamp(oldest_due + kSlack, now_, unhindered);
+  if (now_ == unhindered) return now_;
+  if (stops_.empty() || stops_.back().at != now_) stops_.push_back({now_, waited_});
+  while (stops_.front().at < now_ - kSlack) stops_.pop_front();
+  waited_ += unhindered - now_;
+  return now_;
+}
+
+void ScenarioClock::skip_to(Tick at) { now_ = std::max(now_, at); }
+
+Duration ScenarioClock::lag(Tick due) const {
+  const auto first = std::ranges::upper_bound(stops_, due, {}, &Stop::at);
+  return now_ - due + (first == stops_.end() ? 0 : waited_ - first->waited_before);
+}
+
+}  // namespace hearsay::live

@@ -1,0 +1,42 @@
+#pragma once
+
+// The scenario clock follows the wall clock, but never runs more than kSlack ahead of the oldest work that is
+// due. So a busy machine makes a run longer, and leaves its results alone. Network emulators call this time
+// dilation.
+
+#include <deque>
+
+#include "base/time.hpp"
+
+namespace hearsay::live {
+
+inline constexpr Duration kSlack = kMillisecond;
+
+class ScenarioClock {
+ public:
+  /// Returns the scenario time. `wall` is the wall time since the start. `oldest_due` is when the oldest
+  /// unfinished work was or will be due; with kNever, the clock does not wait. The clock never goes back.
+  Tick advance(Tick wall, Tick oldest_due);
+
+  /// Jumps ahead to `at`, unless the clock has passed it.
+  void skip_to(Tick at);
+
+  /// How long the clock has stood still.
+  Duration waited() const { return waited_; }
+
+  /// The wall time from the instant `due` to the last `advance`, for work that is still unfinished.
+  Duration lag(Tick due) const;
+
+ private:
+  struct Stop {
+    Tick at;
+    Duration waited_before;
+  };
+
+  Tick wall_ = 0;
+  Tick now_ = 0;
+  Duration waited_ = 0;
+  std::deque<Stop> stops_;  // those within the last kSlack, in order
+};
+
+}  // namespace hearsay::live

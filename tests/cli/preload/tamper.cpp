@@ -1,0 +1,48 @@
+// Tampers with the sockets of libcurl, by LD_PRELOAD. Variables of the environment say how:
+//
+//   TAMPER_REQUESTS, TAMPER_RESPONSES   "old|new" replaces a text by another one of the same length
+//   TAMPER_STALL                        every 7th request stalls the process for so many microseconds
+//   TAMPER_SWALLOW, TAMPER_FAIL         requests vanish, or fail
+
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <string>
+#include <string_view>
+
+namespace {
+
+void replace(const char* variable, char* bytes, std::size_t size) {
+  const char* const value = std::getenv(variable);
+  if (value == nullptr) return;
+  const std::string_view rule = value;
+  const std::string_view old = rule.substr(0, rule.size() / 2);
+  const std::string_view text(bytes, size);
+  for (std::size_t at = text.find(old); at != std::string_view::npos; at = text.find(old, at + 1))
+    rule.copy(bytes + at, old.size(), old.size() + 1);
+}
+
+}  // namespace
+
+extern "C" ssize_t send(int socket, const void* bytes, std::size_t size, int flags) {
+  static int sent = 0;
+  if (const char* const stall = std::getenv("TAMPER_STALL"); stall != nullptr && ++sent % 7 == 0)
+    usleep(static_cast<useconds_t>(std::atoi(stall)));
+  if (std::getenv("TAMPER_SWALLOW") != nullptr) return static_cast<ssize_t>(size);
+  if (std::getenv("TAMPER_FAIL") != nullptr) {
+    errno = EPERM;
+    return -1;
+  }
+  std::string copy(static_cast<const char*>(bytes), size);
+  replace("TAMPER_REQUESTS", copy.data(), size);
+  return sendto(socket, copy.data(), size, flags, nullptr, 0);
+}
+
+extern "C" ssize_t recv(int socket, void* bytes, std::size_t size, int flags) {
+  const ssize_t received = recvfrom(socket, bytes, size, flags, nullptr, nullptr);
+  if (received > 0)
+    replace("TAMPER_RESPONSES", static_cast<char*>(bytes), static_cast<std::size_t>(received));
+  return received;
+}
