@@ -10,20 +10,23 @@ extern "C" {
 #include <memory>
 #include <mutex>
 #include <new>
+#include <optional>
+#include <stdexcept>
 #include <utility>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
-#include "scenario/time_limit.hpp"
+#include "scenario/worker_process.hpp"
 
 namespace hearsay::scenario {
 namespace {
 
-constexpr Duration kLongestFilter = 2 * kSecond;
+constexpr WorkerProcess::Limits kFilterLimits = {.processor_time = 2 * kSecond,
+                                                 .memory_bytes = std::size_t{1} << 30};
 constexpr std::size_t kMostFilteredBytes = std::size_t{16} << 20;
 
-/// This stands before each filter, on its first line. It hides what would look outside, and guards `implode`,
-/// which would abort. A filter behind it cannot import a module.
+/// This stands before each filter, on its first line. It hides what would look outside, and turns the abort
+/// of `implode` into an ordinary error. A filter behind it cannot import a module.
 constexpr std::string_view kPrelude =
     "def _outside: error(\"a filter has no clock, no time zone, no files and no further input\"); "
     "def now: _outside; def localtime: _outside; def strflocaltime(f): _outside; def input: _outside; "
@@ -71,9 +74,10 @@ std::string with_exact_integers(std::string_view json) {
   return exact.append(json.substr(done));
 }
 
+/// Only a worker process uses this.
 class CompiledFilter {
  public:
-  explicit CompiledFilter(const std::string& filter) : filter_(filter), state_(jq_init()) {
+  explicit CompiledFilter(const std::string& filter) : state_(jq_init()) {
     if (state_ == nullptr) throw std::bad_alloc();
     jq_set_error_cb(state_, note_mistake, &mistake_);
     if (jq_compile(state_, (std::string(kPrelude) + filter).c_str()) == 0 && mistake_.empty())
@@ -120,15 +124,11 @@ class CompiledFilter {
 
   void run(jv value, Filtered& made) {
     jq_start(state_, value, 0);
-    TimeLimit limit(kLongestFilter, [this] { jq_halt(state_, jv_invalid(), jv_invalid()); });
     jv result = jq_next(state_);
     for (; jv_get_kind(result) != JV_KIND_INVALID && bytes_ <= kMostFilteredBytes; result = jq_next(state_))
       add(result, made);
     made.error = jv_get_kind(result) == JV_KIND_INVALID ? message_of_jv(result) : text_of_jv(result);
-    if (limit.end() || bytes_ > kMostFilteredBytes)
-      throw CannotRun(
-          fmt::format("the jq filter '{}' was stopped: it took more than {} s, or gave more than {} MiB",
-                      shortened(filter_), kLongestFilter / kSecond, kMostFilteredBytes >> 20));
+    if (bytes_ > kMostFilteredBytes) throw std::length_error("too much output");  // This ends the worker.
   }
 
   void add(jv result, Filtered& made) {
@@ -142,50 +142,69 @@ class CompiledFilter {
     }
   }
 
-  std::string filter_;
   jq_state* state_;
   std::string mistake_;
   std::size_t bytes_ = 0;
 };
 
-/// Compiling takes far longer than a run of a filter. So each is compiled once for each thread that needs it
-/// at the same time as others.
-class BorrowedFilter {
- public:
-  explicit BorrowedFilter(const std::string& filter) {
-    std::unique_lock lock(pool().mutex);
-    idle_ = &pool().idle[filter];
-    if (idle_->empty()) {
-      lock.unlock();
-      compiled_ = std::make_unique<CompiledFilter>(filter);
-    } else {
-      compiled_ = std::move(idle_->back());
-      idle_->pop_back();
-    }
-  }
-  ~BorrowedFilter() {
-    const std::lock_guard lock(pool().mutex);
-    idle_->push_back(std::move(compiled_));
-  }
-  BorrowedFilter(const BorrowedFilter&) = delete;
-  BorrowedFilter& operator=(const BorrowedFilter&) = delete;
+/// Runs in a worker. A request has a filter, and perhaps a text for it. Compiling takes far longer than a run
+/// of a filter, so a worker compiles each filter once.
+WorkerProcess::Message answer_filter_call(const WorkerProcess::Message& request) {
+  static std::map<std::string, CompiledFilter> compiled;
+  CompiledFilter& filter = compiled.try_emplace(request[0], request[0]).first->second;
+  Filtered made = request.size() == 1 ? Filtered{.error = filter.mistake()} : filter.apply(request[1]);
+  made.lines.push_back(made.error);
+  made.lines.push_back({static_cast<char>(made.has_null), static_cast<char>(made.is_json)});
+  return std::move(made.lines);
+}
 
-  CompiledFilter* operator->() const { return compiled_.get(); }
+Filtered read_filter_answer(WorkerProcess::Message answer) {
+  const std::size_t lines = answer.size() - 2;
+  Filtered made = {
+      .has_null = answer.back()[0] != 0, .is_json = answer.back()[1] != 0, .error = answer[lines]};
+  answer.resize(lines);
+  made.lines = std::move(answer);
+  return made;
+}
+
+/// Has one worker for each thread that filters at the same time as others.
+class FilterWorkers {
+ public:
+  /// The end of a run in real time kills all children, and so also the workers that wait here.
+  std::unique_ptr<WorkerProcess> take() {
+    const std::lock_guard lock(mutex_);
+    while (!idle_.empty() && idle_.back()->has_ended()) idle_.pop_back();
+    if (idle_.empty()) return std::make_unique<WorkerProcess>(answer_filter_call, kFilterLimits);
+    std::unique_ptr<WorkerProcess> worker = std::move(idle_.back());
+    idle_.pop_back();
+    return worker;
+  }
+
+  void give_back(std::unique_ptr<WorkerProcess> worker) {
+    const std::lock_guard lock(mutex_);
+    idle_.push_back(std::move(worker));
+  }
 
  private:
-  using Idle = std::vector<std::unique_ptr<CompiledFilter>>;
-  struct Pool {
-    std::mutex mutex;
-    std::map<std::string, Idle> idle;
-  };
-  static Pool& pool() {
-    static Pool all;
-    return all;
-  }
-
-  Idle* idle_;
-  std::unique_ptr<CompiledFilter> compiled_;
+  std::mutex mutex_;
+  std::vector<std::unique_ptr<WorkerProcess>> idle_;
 };
+
+/// Returns nothing if the filter has ended its worker.
+std::optional<Filtered> call_filter_worker(const WorkerProcess::Message& request) {
+  static FilterWorkers workers;
+  std::unique_ptr<WorkerProcess> worker = workers.take();
+  std::optional<WorkerProcess::Message> answer = worker->call(request);
+  if (!answer) return std::nullopt;
+  workers.give_back(std::move(worker));
+  return read_filter_answer(*std::move(answer));
+}
+
+std::string why_filter_stopped() {
+  return fmt::format("it took more than {} s or {} GiB of memory, gave more than {} MiB, or crashed jq",
+                     kFilterLimits.processor_time / kSecond, kFilterLimits.memory_bytes >> 30,
+                     kMostFilteredBytes >> 20);
+}
 
 }  // namespace
 
@@ -194,7 +213,8 @@ std::string mistake_in_filter(const std::string& filter) {
   if (with_exact_integers(filter) != filter)
     return "it has an integer beyond 2^53. Put that in quotes, since such an integer reaches the filter as a "
            "string";
-  return BorrowedFilter(filter)->mistake();
+  const std::optional<Filtered> compiled = call_filter_worker({filter});
+  return compiled ? compiled->error : why_filter_stopped();
 }
 
 std::string_view release_of_jq() {
@@ -204,7 +224,11 @@ std::string_view release_of_jq() {
 }
 
 Filtered filtered(const std::string& filter, std::string_view text) {
-  return BorrowedFilter(filter)->apply(text);
+  std::optional<Filtered> made = call_filter_worker({filter, std::string(text)});
+  if (!made)
+    throw CannotRun(
+        fmt::format("the jq filter '{}' was stopped: {}", shortened(filter), why_filter_stopped()));
+  return *std::move(made);
 }
 
 Filtered filtered_line(const std::string& filter, std::string_view line) {

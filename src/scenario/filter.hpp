@@ -27,8 +27,8 @@ std::string mistake_in_filter(const std::string& filter);
 std::string_view release_of_jq();
 
 /// Gives each JSON value of the text to a valid filter. An integer that a double cannot hold becomes a
-/// string, so that it keeps its digits. Threads may call this at once. Throws CannotRun if the filter does
-/// not end.
+/// string, so that it keeps its digits. Threads may call this at once. Throws CannotRun if the filter
+/// exceeds a limit, or crashes jq.
 Filtered filtered(const std::string& filter, std::string_view text);
 
 /// Does the same for a line of a log or of a stream. A line that is no JSON object or array gives nothing.
