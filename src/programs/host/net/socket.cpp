@@ -239,9 +239,15 @@ std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<A
   if (!source || target.port == 0) return -EINVAL;
   Packet packet = {.from = *source, .to = target, .bytes = std::string(bytes), .is_of_client = is_of_client_};
   packet.time_to_live = target.is_multicast() ? options_.multicast_time_to_live : options_.time_to_live;
-  if (target.is_multicast()) {
+  if (target.is_multicast())
     packet.is_on_loopback = options_.multicasts_on_loopback.value_or(
         local_.is_loopback() && !stack_.directory().is_for_machines(local_));
+  constexpr std::size_t kMaxUnfragmented =
+      1'472;  // The MTU of Ethernet, without the headers of IPv4 and UDP.
+  if (!options_.may_fragment && bytes.size() > kMaxUnfragmented && target.is_v4() &&
+      (target.is_for_many() ? !packet.is_on_loopback : !stack_.is_own(target)))
+    return -EMSGSIZE;
+  if (target.is_multicast()) {
     if (packet.is_on_loopback && !stack_.shares_host()) packet.from = Address::localhost(local_.port);
     const bool loops = options_.loops_multicast || packet.is_on_loopback;
     const bool leaves = packet.time_to_live > 0 && !packet.is_on_loopback;

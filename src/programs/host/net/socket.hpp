@@ -47,7 +47,8 @@ class Socket {
     bool hears_all_groups = true;  ///< that other sockets have joined: IP_MULTICAST_ALL
     std::uint8_t time_to_live = 64;
     std::uint8_t multicast_time_to_live = 1;
-    bool is_corked = false;  ///< UDP_CORK
+    bool is_corked = false;    ///< UDP_CORK
+    bool may_fragment = true;  ///< by IP_MTU_DISCOVER
   };
 
   Socket(Stack& stack, Protocol protocol, bool is_v6, bool is_of_client);

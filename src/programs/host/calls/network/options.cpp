@@ -68,6 +68,7 @@ net::Socket::Options effects_of(const net::Stack& stack, const File& file) {
     return std::max(option_of(file, {SOL_TCP, name}, static_cast<int>(usual / kSecond)), 1) * kSecond;
   };
   const net::Tcp::Options usual;
+  const int discovery = option_of<int>(file, {SOL_IP, IP_MTU_DISCOVER});
   const auto lingers = option_of<linger>(file, {SOL_SOCKET, SO_LINGER});
   return {.is_v6_only = is_set(SOL_IPV6, IPV6_V6ONLY),
           .reuses_address = is_set(SOL_SOCKET, SO_REUSEADDR),
@@ -89,7 +90,9 @@ net::Socket::Options effects_of(const net::Stack& stack, const File& file) {
           .time_to_live = option_of<std::uint8_t>(file, {SOL_IP, IP_TTL}, 64),
           .multicast_time_to_live = option_of<std::uint8_t>(file, {SOL_IP, IP_MULTICAST_TTL}, 1),
 
-          .is_corked = is_set(SOL_UDP, UDP_CORK)};
+          .is_corked = is_set(SOL_UDP, UDP_CORK),
+          .may_fragment = discovery != IP_PMTUDISC_DO && discovery != IP_PMTUDISC_PROBE &&
+                          discovery != IP_PMTUDISC_INTERFACE};
 }
 
 /// Programs do without these, since older kernels lack them, too.
