@@ -18,8 +18,7 @@ MessageRule::MessageRule(std::unique_ptr<MessageFault> fault, const Context& con
     : fault_(std::move(fault)),
       index_(index),
       window_(context.rule.window),
-      from_(context.rule.from, context, "from"),
-      to_(context.rule.to, context, "to"),
+      ends_(context),
       openers_(context.rule.opened_by, context, "opener"),
       aim_(context.rule),
       narrows_(fault_->narrows()),
@@ -56,8 +55,8 @@ void MessageRule::count_units(const Batch& batch, std::uint64_t hits) {
 std::uint64_t MessageRule::mark(const Batch& batch, std::uint64_t opening, const Effects& effects) {
   eligible_.resize(batch.size());
   mark_going_on(batch.size(), batch.fate().data(), eligible_.data());
-  from_.mark(batch.from(), opening, eligible_);
-  to_.mark(batch.to(), opening, eligible_);
+  ends_.from.mark(batch.from(), opening, eligible_);
+  ends_.to.mark(batch.to(), opening, eligible_);
   if (narrows_) fault_->narrow(batch, opening, effects, eligible_);
   return sum_of_bytes(eligible_);
 }

@@ -68,8 +68,7 @@ class MessageRule {
   std::size_t index_;
   std::size_t place_ = 0;
   Window window_;
-  Selection from_;
-  Selection to_;
+  Ends ends_;
   Selection openers_;
   Aim aim_;
   bool narrows_;

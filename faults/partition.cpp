@@ -38,7 +38,7 @@ std::vector<Pair> pairs_of(const Context& context) {
     const std::size_t number = pairs.size();
     pairs.push_back({Selection(sides.a, context, fmt::format("a{}", number)),
                      Selection(sides.b, context, fmt::format("b{}", number))});
-    if (sides.b.drawn_anew()) pairs.back().b.avoid(pairs.back().a);
+    Selection::keep_apart(pairs.back().b, pairs.back().a);
   }
   return pairs;
 }

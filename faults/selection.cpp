@@ -100,18 +100,28 @@ void Selection::resolve(std::uint64_t opening) {
 }
 
 void Selection::replace_avoided(std::uint64_t opening) {
-  NodeId lacking = 0;
-  for (const NodeId node : avoided_->nodes(opening))
-    if (chosen_.test(node)) {
-      chosen_.clear(node);
-      ++lacking;
-    }
-  if (lacking == 0) return;
+  std::vector<NodeId> shared = avoided_->nodes(opening);
+  std::erase_if(shared, [this](NodeId node) { return !chosen_.test(node); });
+  if (shared.empty()) return;
   for (const NodeId node : substitutes(opening))
-    if (lacking > 0 && !avoided_->matches(node, opening)) {
+    if (!shared.empty() && !avoided_->matches(node, opening)) {
       chosen_.set(node);
-      --lacking;
+      chosen_.clear(shared.back());
+      shared.pop_back();
     }
+}
+
+void Selection::keep_apart(Selection& yielding, Selection& other) {
+  if (yielding.everyone() || other.everyone()) return;
+  if (yielding.selector_.drawn_anew())
+    yielding.avoided_ = std::make_shared<Selection>(other);
+  else if (other.selector_.drawn_anew())
+    other.avoided_ = std::make_shared<Selection>(yielding);
+}
+
+Ends::Ends(const Context& context)
+    : from(context.rule.from, context, "from"), to(context.rule.to, context, "to") {
+  Selection::keep_apart(from, to);
 }
 
 std::vector<NodeId> Selection::substitutes(std::uint64_t opening) {

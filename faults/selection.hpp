@@ -39,8 +39,9 @@ class Selection {
   /// drawn anew has any.
   std::vector<NodeId> substitutes(std::uint64_t opening);
 
-  /// From now on, a drawn node that `other` selects gives way to a substitute.
-  void avoid(Selection other) { avoided_ = std::make_shared<Selection>(std::move(other)); }
+  /// From now on, a drawn node that both select gives way to a substitute, as long as there is one. If both
+  /// are drawn, `other` keeps its draw.
+  static void keep_apart(Selection& yielding, Selection& other);
 
   /// The number of nodes that a random selector with this count or share draws.
   std::uint32_t size(std::uint32_t count, double share) const;
@@ -58,6 +59,14 @@ class Selection {
   Bits chosen_;
   std::shared_ptr<Selection> avoided_;
   std::uint64_t resolved_;  // the opening that `chosen_` belongs to
+};
+
+/// The senders and the receivers of a fault on messages. Random ones are kept apart from the other end.
+struct Ends {
+  explicit Ends(const Context& context);
+
+  Selection from;
+  Selection to;
 };
 
 }  // namespace hearsay::faults

@@ -33,6 +33,14 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kPhrases 
      {"opened_by", ", only on connections that {} opened"},
      {"limit", ", but only the first {}"}}};
 
+/// Returns the nodes that the selector of this field means in one opening.
+std::vector<NodeId> nodes_of_field(const Selector& selector, const Context& context, std::string_view field,
+                                   std::uint64_t opening) {
+  if (&selector == &context.rule.from) return Ends(context).from.nodes(opening);
+  if (&selector == &context.rule.to) return Ends(context).to.nodes(opening);
+  return Selection(selector, context, field).nodes(opening);
+}
+
 /// "node 3", "nodes 0..9, 12 and 14".
 std::string ranges_in_words(const std::vector<scenario::NodeRange>& ranges) {
   constexpr std::size_t kMostParts = 12;
@@ -197,7 +205,7 @@ std::string Wording::words_for(const Selector& selector, std::string_view field)
   if (selector.kind == Selector::Kind::all) return "all nodes";
   if (selector.kind == Selector::Kind::initiator) return "the initiator";
   if (can_name(selector))
-    return ranges_in_words(Selector::of_nodes(Selection(selector, context_, field).nodes(0)).ranges);
+    return ranges_in_words(Selector::of_nodes(nodes_of_field(selector, context_, field, 0)).ranges);
   if (selector.kind == Selector::Kind::role)
     return fmt::format("{} with the role {}{}",
                        selector.count == 0 ? "the nodes" : shown_count(selector.count, "node"),
@@ -253,7 +261,9 @@ std::string Wording::sides() const {
     const bool is_known = can_name(a) && can_name(b) && b.kind != Selector::Kind::initiator;
     const bool is_rest = b.kind == Selector::Kind::all;
     const bool has_initiator = has_initiator_ && is_rest && a.kind != Selector::Kind::initiator;
-    const std::string one = words_for(a, fmt::format("a{}", i));
+    const std::string one = a.drawn_anew() && can_name(a)
+                                ? ranges_in_words(Selector::of_nodes(drawn[i][0]).ranges)
+                                : words_for(a, fmt::format("a{}", i));
     const std::string other = is_known  ? ranges_in_words(Selector::of_nodes(drawn[i][1]).ranges)
                               : is_rest ? "all other nodes"
                               : b.drawn_anew() && a.kind != Selector::Kind::role && !drawn.empty()
@@ -316,7 +326,7 @@ std::string choices_in_words(const scenario::Fault& rule, const scenario::Scenar
     for (const auto& [selector, field] :
          {std::pair(&rule.from, "from"), {&rule.to, "to"}, {&rule.opened_by, "opener"}})
       if (selector->drawn_anew())
-        parts.push_back(fmt::format("{} {}", field, named(Selection(*selector, context, field).nodes(turn))));
+        parts.push_back(fmt::format("{} {}", field, named(nodes_of_field(*selector, context, field, turn))));
     all.push_back(fmt::format("{}", fmt::join(parts, ", ")));
   }
   if (turns > kMostTurns) all.emplace_back("…");

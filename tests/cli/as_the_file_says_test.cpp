@@ -49,6 +49,36 @@ members = { log = '^up (.+)', gone = '^down (.+)' })");
   Folder folder_;
 };
 
+// The option 10 is IP_MTU_DISCOVER, and its value 2 is IP_PMTUDISC_DO.
+TEST_F(AsTheFileSays, ADatagramThatMustNotBeFragmentedFitsTheMtuOfItsRoute) {
+  python(R"(s = socket(type=SOCK_DGRAM); s.bind(me)
+def send(mode, size, to):
+    s.setsockopt(IPPROTO_IP, 10, mode)
+    try: return s.sendto(bytes(size), to)
+    except OSError as error: return error.strerror
+print(send(2, 1472, peer), send(2, 1473, peer), send(2, 3000, me), send(1, 3000, peer)))",
+         "");
+  EXPECT_THAT(log(), HasSubstr("1472 Message too long 3000 3000"));
+}
+
+TEST_F(AsTheFileSays, TheRandomEndsOfAFaultDifferAndAreNamed) {
+  for (int seed = 1; seed <= 8; ++seed) {
+    const auto told = [&](const std::string& fault) {
+      return command({"run", "--repeat=1", "--seed=" + std::to_string(seed)},
+                     "world = 'sim'\ncluster.nodes = 2\ngossip.fanout = 2\nfault = [{ " + fault + " }]")
+          .out;
+    };
+    EXPECT_THAT(told("kind = 'partition', between = [{ count = 1 }, 0]"),
+                ::testing::AllOf(HasSubstr("node 1 and node 0"), HasSubstr("verdict: pass")));
+    EXPECT_THAT(told("kind = 'drop', probability = 1, from = { count = 1 }, to = { count = 1 }"),
+                ::testing::AnyOf(HasSubstr("from node 0 to node 1"), HasSubstr("from node 1 to node 0")));
+    EXPECT_THAT(told("kind = 'drop', probability = 1, from = 0, to = { count = 1 }"),
+                HasSubstr("from node 0 to node 1"));
+    EXPECT_THAT(told("kind = 'drop', probability = 1, from = { count = 2 }, to = 0"),
+                HasSubstr("from nodes 0 and 1"));
+  }
+}
+
 // Three fragments arrive with a probability of 0.8 * 0.8 * 0.8. Both bounds are four standard deviations.
 TEST_F(AsTheFileSays, ALargeDatagramIsLostWithAnyFragment_AndTheLossReadsAsSet) {
   const Ended ended = python(R"(s = socket(type=SOCK_DGRAM); s.bind(me); s.setblocking(False); wait(5)
