@@ -11,10 +11,23 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "scenario/types.hpp"
 
 namespace hearsay::scenario::compose {
 namespace {
+
+/// libfyaml may take an invalid byte for the end of the text, without an error.
+void check_encoding(std::string_view text, const std::string& file) {
+  for (unsigned line = 1, column = 1; !text.empty();) {
+    const std::optional<Character> next = first_character(text);
+    if (!next)
+      fail({file, line, column}, "is not valid YAML: this byte is not UTF-8; save the file as UTF-8");
+    line += next->code == '\n' ? 1 : 0;
+    column = next->code == '\n' ? 1 : column + 1;
+    text.remove_prefix(next->bytes);
+  }
+}
 
 class YamlParser {
  public:
@@ -161,6 +174,9 @@ const Yaml& Yaml::operator[](std::string_view name) const {
   return is == Is::map && found != items.end() ? *found : kNull;
 }
 
-Yaml parse_yaml(const std::string& text, const std::string& file) { return YamlParser(text, file).parse(); }
+Yaml parse_yaml(const std::string& text, const std::string& file) {
+  check_encoding(text, file);
+  return YamlParser(text, file).parse();
+}
 
 }  // namespace hearsay::scenario::compose
