@@ -125,12 +125,14 @@ void Container::fill(const scenario::Mount& mount, const fs::path& place,
   host::remove_tree(place);
   const fs::path source = mount.from.empty() ? image_.place_of(mount.path) : fs::canonical(mount.from);
   std::uintmax_t bytes = 0;
-  if (mount.text)
-    std::ofstream(place, std::ios::binary) << *mount.text;
-  else if (!mount.is_temporary && fs::exists(source))
+  if (mount.text) {
+    if (!(std::ofstream(place, std::ios::binary) << *mount.text << std::flush))
+      throw CannotRun("its text cannot be written; is the disk full?");
+  } else if (!mount.is_temporary && fs::exists(source)) {
     copy_for_volume(source, place, bytes);
-  else
+  } else {
     host::make_folders(folder.of_run(), place);
+  }
 } catch (const std::runtime_error& error) {
   throw CannotRun(printable(fmt::format("the volume {} cannot be made from {}: {}", mount.path,
                                         mount.from.empty() ? image_.name : mount.from, error.what())));

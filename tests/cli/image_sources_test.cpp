@@ -129,6 +129,26 @@ services:
               ::testing::AllOf(HasSubstr("verdict"), Not(HasSubstr("job17"))));
 }
 
+TEST_F(ImageSources, AnImageThatWasJustBuiltIsNeverSoughtInARegistry) {
+  write_tool("docker", "test $1 != image");
+  write_tool("skopeo", "false");
+  folder_.write("Dockerfile", "");
+  const Ended ended =
+      run(folder_.write("it.yaml", "services: { a: { image: 'app:latest' }, b: { image: app, build: . } }"));
+  EXPECT_EQ(ended.exit_code, 69);
+  EXPECT_THAT(ended.err, HasSubstr("docker has built app"));
+  EXPECT_THAT(text_of(folder_.path("calls")), Not(::testing::ContainsRegex("pull |docker://")));
+}
+
+TEST_F(ImageSources, AnInlineDockerfileIsBuiltWholeOrNotAtAll) {
+  write_tool("docker", "");
+  folder_.write("it.yaml",
+                "services: { a: { build: { dockerfile_inline: " + std::string(200'000, 'x') + " } } }");
+  Surroundings limited = surroundings();
+  limited.most_bytes = 100'000;
+  EXPECT_THAT(hearsay({"run", "it.yaml"}, limited).err, HasSubstr("Dockerfile: cannot be written"));
+}
+
 TEST_F(ImageSources, WhatGivesNoContainersIsNamed) {
   write_tool("skopeo", "echo manifest unknown >&2; false");
   folder_.write("Dockerfile", "");

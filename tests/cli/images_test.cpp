@@ -94,6 +94,32 @@ esac
   EXPECT_THAT(text_of(folder_.path("calls")), Not(HasSubstr("save")));
 }
 
+TEST_F(Images, ALayerMayLinkToADevice_AndLackItsPadding) {
+  make_image("odd");
+  write_compose("cat /opt/last");
+  EXPECT_EQ(run_with("").exit_code, 0);
+  EXPECT_THAT(log_of(0), HasSubstr("unpadded\n"));
+}
+
+TEST_F(Images, AFailedWriteIsNoDamage_AndGivesNoNodeHalfAConfig) {
+  make_image();
+  write_compose("", "    configs: [big]\n",
+                "configs: { big: { content: " + std::string(200'000, 'x') + " } }\n");
+  Surroundings limited = surroundings();
+  limited.most_bytes = 100'000;
+  EXPECT_THAT(hearsay({"run", "compose.yaml"}, limited).err, HasSubstr("cannot be unpacked: File too large"));
+  ASSERT_EQ(run_with("").exit_code, 0);  // This fills the cache.
+  EXPECT_THAT(hearsay({"run", "it.toml", "--repeat=1"}, limited).err,
+              HasSubstr("its text cannot be written"));
+}
+
+TEST_F(Images, AComposeFileDoesNotEndAtAByteThatIsNotUtf8) {
+  const Ended ended =
+      run(folder_.write("it.yaml", "services:\n  a: { image: ./a }\n# f\xfcr\n  b: { image: ./b }\n"));
+  EXPECT_EQ(ended.exit_code, 64);
+  EXPECT_THAT(ended.err, AllOf(HasSubstr("it.yaml:3:4"), HasSubstr("UTF-8")));
+}
+
 TEST_F(Images, EqualBuildsRunOnce_HoweverTheyAreSpelled) {
   folder_.write("compose.yaml", R"(name: shop
 services:

@@ -7,7 +7,7 @@ The quirk "damaged" changes a layer after its digest was taken, "foreign" names 
 adds a link to PATH with files below it. "adds=FILE" puts a program into /bin, with its libraries.
 "bare" leaves out all else. "layered"
 adds a hard link, and a folder that a later layer replaces. "config=JSON" sets keys of the configuration. With "folder",
-FILE is the folder that skopeo writes.
+FILE is the folder that skopeo writes. "odd" adds a layer that has a hard link to a device, and no padding at its end.
 """
 import hashlib
 import io
@@ -85,6 +85,10 @@ def write_folder(folder: Path, config: bytes, layers: list[bytes]) -> None:
 
 def main(file: str, quirks: list[str]) -> None:
     layers = [tar_of(entries) for entries in layers_for(quirks)]
+    if "odd" in quirks:
+        device = tarfile.TarInfo("opt/device")
+        device.type = tarfile.CHRTYPE
+        layers.append(device.tobuf() + tar_of({"opt/same": "=opt/device", "opt/last": b"unpadded\n"}).rstrip(b"\0"))
     own = "amd64" if os.uname().machine == "x86_64" else "arm64"
     settings = {"Cmd": ["sh"], "Env": ["PATH=/bin"], "Volumes": {"/data": {}}}
     for more in values_of("config", quirks):

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <exception>
 #include <fstream>
+#include <system_error>
 #include <utility>
 
 #include "base/errors.hpp"
@@ -50,6 +51,8 @@ struct Tar::Reader {
     const char* const why = archive_error_string(handle.get());
     const int number = archive_errno(handle.get());
     if (number == ENOSPC || number == EDQUOT) throw CannotRun("the disk of the cache is full");
+    if (number == EFBIG || number == EIO)
+      throw CannotRun("it cannot be unpacked: " + std::generic_category().message(number));
     throw CannotRun(fmt::format("it is damaged, or no tar file with gzip or zstd: {}",
                                 why == nullptr ? "it ends early" : why));
   }

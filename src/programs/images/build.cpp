@@ -14,6 +14,7 @@
 #include "base/unicode.hpp"
 #include "programs/host/folder.hpp"
 #include "programs/images/image.hpp"
+#include "programs/images/sources.hpp"
 #include "programs/images/tool.hpp"
 
 namespace hearsay::images {
@@ -55,7 +56,8 @@ void build_with(const std::string& engine, const std::vector<std::string>& names
   const std::string file = build.text  ? scratch.path() + "/Dockerfile"
                            : is_remote ? build.dockerfile
                                        : fs::absolute(dockerfile_of(build)).string();
-  if (build.text) std::ofstream(file) << *build.text;
+  if (build.text && !(std::ofstream(file) << *build.text << std::flush))
+    throw CannotRun(file + ": cannot be written; is the disk full?");
   std::vector<std::string> words = {engine, "build"};
   for (const std::string& each : names) words.insert(words.end(), {"--tag", each});
   if (engine == "docker" && uses_buildx()) words.emplace_back("--load");
@@ -87,6 +89,7 @@ std::string build_image(const std::vector<std::string>& names, const scenario::I
   for (const char* const engine : {"docker", "podman"})
     if (run_tool({engine, "info"}).has_succeeded) {
       build_with(engine, names, build);
+      note_built(engine, names);
       for (const std::string& name : names) {
         built[name] = build;
         forget_image(name);

@@ -13,6 +13,7 @@
 #include <cstring>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "base/errors.hpp"
 #include "programs/host/own_files.hpp"
@@ -21,6 +22,17 @@ namespace hearsay::images {
 namespace {
 
 namespace fs = std::filesystem;
+
+/// Some tools end a layer with the last byte of its last file. Docker accepts that, but libarchive does not.
+Stream in_whole_blocks(Stream bytes) {
+  static constexpr std::array<char, 512> kZeros = {};
+  return [source = std::move(bytes), used = std::size_t{0}]() mutable {
+    std::string_view next = source();
+    if (next.empty() && used > 0) next = {kZeros.data(), kZeros.size() - used};
+    used = (used + next.size()) % kZeros.size();
+    return next;
+  };
+}
 
 /// Nothing else changes the root meanwhile, so a path that was resolved in it stays in it.
 class Unpacker {
@@ -36,7 +48,7 @@ class Unpacker {
       return bytes;
     };
     of_layer_.clear();
-    Tar tar(hashed);
+    Tar tar(in_whole_blocks(hashed));
     while (archive_entry* const entry = tar.next()) add_entry(tar, entry);
     while (!hashed().empty()) continue;
     if (hash.digest() != digest)
@@ -91,22 +103,27 @@ class Unpacker {
         remove_lower(each);
   }
 
-  bool make(Tar& tar, archive_entry* entry, const fs::path& place) const {
+  bool make(Tar& tar, archive_entry* entry, const fs::path& place) {
     const mode_t type = archive_entry_filetype(entry);
     const mode_t mode = archive_entry_perm(entry) & (ACCESSPERMS | S_ISVTX);
     struct stat old = {};
     const bool exists = lstat(place.c_str(), &old) == 0;
     const bool stays = exists && S_ISDIR(old.st_mode) && S_ISDIR(type);
     if (exists && !stays) host::remove_tree(place);
-    if (const char* const other = archive_entry_hardlink(entry))
-      return link(place_of(absolute(other)).c_str(), place.c_str()) == 0;
+    if (const char* const other = archive_entry_hardlink(entry)) {
+      const fs::path first = place_of(absolute(other));
+      return link(first.c_str(), place.c_str()) == 0 || (errno == ENOENT && devices_.contains(first));
+    }
     if (S_ISDIR(type))
       return (stays || mkdir(place.c_str(), S_IRWXU) == 0) && chmod(place.c_str(), mode | S_IRWXU) == 0;
     if (S_ISLNK(type))
       return archive_entry_symlink(entry) != nullptr &&
              symlink(archive_entry_symlink(entry), place.c_str()) == 0;
     if (S_ISFIFO(type)) return mkfifo(place.c_str(), mode) == 0;
-    if (!S_ISREG(type)) return true;
+    if (!S_ISREG(type)) {
+      devices_.insert(place);
+      return true;
+    }
     const host::Descriptor file(
         open(place.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR));
     if (!file) return false;
@@ -117,6 +134,7 @@ class Unpacker {
 
   fs::path root_;
   std::set<fs::path> of_layer_;  // This layer has made these places, or something below them.
+  std::set<fs::path> devices_;   // These are left out, and so are hard links to them.
   std::int64_t bytes_ = 0;
   std::int64_t entries_ = 0;
 };

@@ -6,11 +6,13 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <optional>
 #include <vector>
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "programs/images/tool.hpp"
 
 namespace hearsay::images {
@@ -39,8 +41,21 @@ Source file_source(const fs::path& file) {
       [file](const fs::path& scratch) { return packed_in_archive(file, scratch); }};
 }
 
-/// `why_not` stays empty if the engine does not answer. It saves by the id, since a name may stand for
-/// several images, or change meanwhile.
+/// It saves by the id, since a name may stand for several images, or change meanwhile.
+Source source_by_id(const std::string& engine, const ToolResult& found) {
+  return {digest_of(found.output),
+          [engine, id = std::string(trimmed(found.output))](const fs::path& scratch) {
+            download({engine, "save", "--output", scratch / "saved.tar", id});
+            return packed_in_archive(scratch / "saved.tar", scratch);
+          }};
+}
+
+std::map<std::string, Source>& built_sources() {
+  static std::map<std::string, Source> by_name;
+  return by_name;
+}
+
+/// `why_not` stays empty if the engine does not answer.
 Source engine_source(const std::string& engine, const std::string& name) {
   ToolResult found = id_in(engine, name);
   if (!found.has_succeeded) {
@@ -49,11 +64,7 @@ Source engine_source(const std::string& engine, const std::string& name) {
     found = pulled.has_succeeded ? id_in(engine, name) : pulled;
   }
   if (!found.has_succeeded) return {.why_not = found.complaint};
-  return {digest_of(found.output),
-          [engine, id = std::string(trimmed(found.output))](const fs::path& scratch) {
-            download({engine, "save", "--output", scratch / "saved.tar", id});
-            return packed_in_archive(scratch / "saved.tar", scratch);
-          }};
+  return source_by_id(engine, found);
 }
 
 bool is_on_loopback(const std::string& name) {
@@ -100,7 +111,17 @@ std::string local_stamp_of(const std::string& name) {
   return "";
 }
 
+void note_built(const std::string& engine, const std::vector<std::string>& names) {
+  const ToolResult found = id_in(engine, names.front());
+  if (!found.has_succeeded)
+    throw CannotRun(printable(fmt::format(
+        "{0} has built {1}, but does not have that image. Use a builder that loads its images into {0}. {2}",
+        engine, names.front(), found.complaint)));
+  for (const std::string& name : names) built_sources()[name] = source_by_id(engine, found);
+}
+
 Source source_of(const std::string& name) {
+  if (built_sources().contains(name)) return built_sources().at(name);
   if (const std::optional<fs::path> file = file_named(name)) return file_source(*file);
   if (name.starts_with('-')) return {.why_not = "that is no name of an image"};
   std::vector<std::string> reasons;

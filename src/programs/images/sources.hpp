@@ -7,6 +7,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "programs/images/packed.hpp"
 
@@ -24,6 +25,10 @@ struct Source {
 
 /// Asks the sources in their order. Downloads show their progress on standard error.
 Source source_of(const std::string& name);
+
+/// From now on, the only source of these names is the image that the engine has just built. Throws CannotRun
+/// if the engine lacks it. No other thread may ask for a source meanwhile.
+void note_built(const std::string& engine, const std::vector<std::string>& names);
 
 /// Returns the stamp of a file, or of an image that an engine has. It asks no registry, and may be empty.
 std::string local_stamp_of(const std::string& name);
