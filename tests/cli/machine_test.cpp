@@ -231,6 +231,15 @@ print("later", os.read(timers[0], 8)[0]))"),
   EXPECT_THAT(log, ContainsRegex("ready True\n.*Operation canceled\n.*later 1\n"));
 }
 
+TEST_F(OneMachine, ASyncedFileThatCannotBeRestoredIsAnError) {
+  const std::string big = folder_.write("big", std::string(200'000, 'x'));
+  folder_.write("it.toml", description("mv " + big + " .; sync; rm big", power_off("1s")));
+  const Ended ended =
+      hearsay({"run", "it.toml", "--repeat=1"}, {.folder = folder_.path(""), .most_bytes = 100'000});
+  EXPECT_EQ(ended.exit_code, 69);
+  EXPECT_THAT(ended.err, HasSubstr("cannot restore the synced file \"big\""));
+}
+
 TEST_F(OneMachine, ASyncedWriteKeepsOnlyWhatItWrote) {
   const std::string log = log_of(python(R"(if os.listdir():
     print("left:", *(name + "=" + str(os.stat(name).st_size) for name in sorted(os.listdir())))

@@ -15,6 +15,7 @@
 #include <system_error>
 #include <tuple>
 
+#include "base/errors.hpp"
 #include "base/shown.hpp"
 #include "programs/host/own_files.hpp"
 
@@ -263,6 +264,9 @@ void Synced::rebuild(const Kept& folder, const fs::path& path, Rebuilt& rebuilt)
         fs::copy_file(source, target, error);
       else
         mknod(target.c_str(), file.mode, 0);
+      if (error)
+        throw CannotRun(fmt::format("cannot restore the synced file {} after a loss of power: {}",
+                                    shown(name), error.message()));
       give_owner_and_mode(file, target);
     }
     if (is_cut) rebuilt.cuts[target] = file.length;
