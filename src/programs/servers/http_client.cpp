@@ -73,7 +73,10 @@ HttpAnswer::HttpAnswer(bool is_to_head) : parser_(std::make_unique<Parser>()) {
   parser_->settings.on_headers_complete = [](http_parser* state) {
     Parser::of(state).end_field();
     if (state->status_code >= kFirstFinal) Parser::of(state).status = state->status_code;
-    return Parser::of(state).is_to_head ? 1 : 0;
+    // These answers have no body, whatever their headers say.
+    const bool ends = Parser::of(state).is_to_head || state->status_code == HTTP_STATUS_NO_CONTENT ||
+                      state->status_code == HTTP_STATUS_NOT_MODIFIED;
+    return ends ? 1 : 0;
   };
   parser_->settings.on_body = [](http_parser* state, const char* bytes, std::size_t size) {
     Parser::of(state).body.append(bytes, size);
