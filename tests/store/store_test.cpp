@@ -261,5 +261,18 @@ TEST_F(Stores, ThatCannotBeWrittenAreRefusedToSweepsOnly) {
   chmod(folder_.c_str(), 0755);
 }
 
+TEST_F(Stores, APathMayBeginWithTwoSlashes) {
+  fill();
+  EXPECT_TRUE(Store("/" + path()).has(1));
+}
+
+TEST_F(Stores, ALinkAlsoGivesTheRowsThatAreStillInTheLog) {
+  Store writer(path(), three_rows());
+  writer.keep(1, all_kinds());
+  const std::string link = path() + ".link";
+  ASSERT_EQ(symlink(path().c_str(), link.c_str()), 0);
+  EXPECT_TRUE(Store(link, Store::WithoutLocks{}).has(1));
+}
+
 }  // namespace
 }  // namespace hearsay::store

@@ -28,8 +28,8 @@ std::string escaped_path(std::string_view path) {
 
 std::string uri(const std::string& path, Database::Access access) {
   if (access == Database::Access::memory) return ":memory:";
-  // What begins with a slash or a point cannot be taken for an authority, nor for a special name.
-  const std::string rooted = path.starts_with('/') ? path : "./" + path;
+  // After these prefixes, no path can be taken for an authority, nor for a special name.
+  const std::string rooted = path.starts_with('/') ? "//" + path : "./" + path;
   return "file:" + escaped_path(rooted) + (access == Database::Access::immutable ? "?immutable=1" : "");
 }
 

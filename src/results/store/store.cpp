@@ -22,6 +22,12 @@ using Access = Database::Access;
 constexpr int kPatience = 500;             // milliseconds; others lock a store for moments only
 constexpr int kPatienceOfASweep = 10'000;  // which has more to lose
 
+/// SQLite keeps the log beside the file itself, not beside a link to it.
+bool has_log(const std::string& path) {
+  std::error_code error;
+  return fs::exists(fs::canonical(path, error) += "-wal", error);
+}
+
 /// How to open a store that is only read. A file in WAL mode needs other files beside it, unless nobody can
 /// be writing. If the store may be written, it is opened for writing: this removes the other files again.
 Access access_to_read(const std::string& path) {
@@ -32,14 +38,13 @@ Access access_to_read(const std::string& path) {
   if (!fs::is_regular_file(status)) throw InputError(path + ": is not a regular file");
   const fs::path folder = fs::canonical(path, error).parent_path();
   if (access(path.c_str(), W_OK) == 0 && access(folder.c_str(), W_OK) == 0) return Access::write;
-  return fs::exists(path + "-wal", error) ? Access::read : Access::immutable;
+  return has_log(path) ? Access::read : Access::immutable;
 }
 
 /// A store with a log is no part, and the log has its newest rows.
 Access access_without_locks(const std::string& path) {
   const Access usual = access_to_read(path);
-  std::error_code error;
-  return fs::exists(path + "-wal", error) ? usual : Access::immutable;
+  return has_log(path) ? usual : Access::immutable;
 }
 
 void use_wal(Database& database) {
