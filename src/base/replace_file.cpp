@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <system_error>
+#include <tuple>
 #include <utility>
 
 namespace hearsay {
@@ -55,9 +56,13 @@ class Replacement {
 
   /// Writes `text` and replaces the old file. Returns false and sets errno if the old file stays.
   bool take(std::string_view text) {
-    const bool taken = write_all(text) && keep_mode() && fsync(descriptor_) == 0 && has_name() &&
+    struct stat old = {};
+    const bool is_new = stat(target_.c_str(), &old) != 0;
+    const bool taken = write_all(text) && (is_new || fchmod(descriptor_, old.st_mode & 0777U) == 0) &&
+                       fsync(descriptor_) == 0 && has_name() &&
                        std::rename(name_.c_str(), target_.c_str()) == 0;
     if (taken) name_.clear();
+    if (taken && !is_new) keep_owner(old);
     return taken;
   }
 
@@ -71,10 +76,10 @@ class Replacement {
     return true;
   }
 
-  /// Takes over the mode of the old file.
-  bool keep_mode() const {
-    struct stat old {};
-    return stat(target_.c_str(), &old) != 0 || fchmod(descriptor_, old.st_mode & 0777U) == 0;
+  /// Only root may set the owner, but each member may set the group.
+  void keep_owner(const struct stat& old) const {
+    if (fchown(descriptor_, old.st_uid, old.st_gid) != 0)
+      std::ignore = fchown(descriptor_, static_cast<uid_t>(-1), old.st_gid);
   }
 
   bool has_name() {

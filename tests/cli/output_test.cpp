@@ -3,7 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
+#include <cstdlib>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -161,6 +163,40 @@ TEST_F(Output, OneFileTakesOneOutputUnderWhateverNames) {
     EXPECT_FALSE(std::filesystem::exists(folder_.path(json))) << json;
   }
   EXPECT_TRUE(std::filesystem::is_symlink(folder_.path("alias")));
+}
+
+TEST_F(Output, AFileBehindADescriptorKeepsWhatOthersWrite) {
+  for (const std::string option :
+       {"--json /dev/stdout >&3", "--json /dev/fd/3", "--trace /dev/stderr 2>&3"}) {
+    const std::string line = "cd " + folder_.path("") +
+                             "; exec 3>log >other 2>&1; echo before >&3; " HEARSAY_PROGRAM
+                             " run it.toml --world sim " +
+                             option + " && echo after >&3";
+    // NOLINTNEXTLINE(bugprone-command-processor,cert-env33-c,concurrency-mt-unsafe)
+    ASSERT_EQ(std::system(line.c_str()), 0) << option;
+    EXPECT_THAT(text_of(folder_.path("log")),
+                AllOf(StartsWith("before\n{"), ::testing::EndsWith("}\nafter\n")))
+        << option;
+  }
+}
+
+TEST_F(Output, AFileThatCannotBeReplacedIsOverwritten) {
+  const std::string json = folder_.write("result.json", "old");
+  ASSERT_EQ(chmod(folder_.path("").c_str(), 0500), 0);
+  const Ended ended = hearsay({"run", file_, "--world", "sim", "--json", json},
+                              {.without_capabilities = geteuid() == 0 ? "-dac_override" : ""});
+  ASSERT_EQ(chmod(folder_.path("").c_str(), 0700), 0);
+  EXPECT_EQ(ended.exit_code, 0) << ended.err;
+  EXPECT_THAT(text_of(json), StartsWith("{"));
+}
+
+TEST_F(Output, AReplacedFileKeepsItsOwner) {
+  const std::string json = folder_.write("result.json", "old");
+  const uid_t owner = chown(json.c_str(), 4100, 4100) == 0 ? 4100 : geteuid();
+  EXPECT_EQ(run({"--world", "sim", "--json", json}).exit_code, 0);
+  struct stat is = {};
+  ASSERT_EQ(stat(json.c_str(), &is), 0);
+  EXPECT_EQ(is.st_uid, owner);
 }
 
 TEST_F(Output, ANamedPipeGivesItsReaderTheWhole) {

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <chrono>
 #include <cstdio>
@@ -34,10 +35,26 @@ std::string destination(const std::string& name) { return name == kStdout ? "to 
 
 std::string why() { return std::generic_category().message(errno); }
 
+/// If a name such as /dev/stderr or /dev/fd/3 stands for an open regular file, returns its descriptor. Else
+/// -1. The caller of Hearsay writes to that file, too, so it must be neither replaced nor emptied.
+int descriptor_named(fs::path name) {
+  std::error_code error;
+  for (; fs::is_regular_file(name, error) && fs::is_symlink(name, error);
+       name = name.parent_path() / fs::read_symlink(name, error))
+    if (fs::equivalent(name.parent_path(), "/proc/self/fd", error)) return std::stoi(name.filename());
+  return -1;
+}
+
+std::string with_dash_for_stdout(const std::string& name) {
+  return descriptor_named(name) == STDOUT_FILENO ? kStdout : name;
+}
+
 /// Opens a file. For a named pipe, waits for a reader, until ^C. Returns null and sets errno if it cannot be
 /// opened.
 File open_to_write(const std::string& name) {
   if (name == kStdout) return {stdout, &std::fflush};
+  if (const int inherited = descriptor_named(name); inherited >= 0)
+    return {fdopen(fcntl(inherited, F_DUPFD_CLOEXEC, 0), "w"), &std::fclose};
   constexpr auto kLookAgain = std::chrono::milliseconds(20);
   constexpr int kHow = O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NONBLOCK;
   int descriptor = -1;
@@ -51,12 +68,20 @@ File open_to_write(const std::string& name) {
 bool is_or_gets_regular(const std::string& name) {
   std::error_code error;
   const fs::file_type type = fs::status(name, error).type();
-  return type == fs::file_type::regular || type == fs::file_type::not_found;
+  return (type == fs::file_type::regular && descriptor_named(name) < 0) || type == fs::file_type::not_found;
 }
 
-/// Returns why the file could not be written; empty: it was. A regular file is replaced whole or not at all.
+/// A file that is mounted into a container, or is in another user's folder, can be written but not replaced.
+bool forbids_only_replacing(const std::string& why_not) {
+  return std::ranges::any_of(std::array{EBUSY, EACCES, EPERM, EROFS},
+                             [&](int error) { return why_not == std::generic_category().message(error); });
+}
+
+/// Returns why the file could not be written; empty: it was. Where its folder allows that, a regular file is
+/// replaced whole or not at all.
 std::string write_file(const std::string& name, const std::string& text) {
-  if (is_or_gets_regular(name)) return replace_file(name, text);
+  if (is_or_gets_regular(name))
+    if (std::string why_not = replace_file(name, text); !forbids_only_replacing(why_not)) return why_not;
   const File file = open_to_write(name);
   const bool written = file != nullptr &&
                        std::fwrite(text.data(), 1, text.size(), file.get()) == text.size() &&
@@ -109,6 +134,7 @@ void Outputs::add_to(CLI::App& command, std::string_view format, std::string_vie
                   fmt::format("Write {}; - for standard output", summary))
       ->type_name("FILE")
       ->group("Results")
+      ->transform(with_dash_for_stdout)
       ->check(named);
 }
 
@@ -116,6 +142,7 @@ void Outputs::add_trace_to(CLI::App& command) {
   command.add_option("--trace", trace_, fmt::format("Write {}; - for standard output", kTraceSummary))
       ->type_name("FILE")
       ->group("Results")
+      ->transform(with_dash_for_stdout)
       ->check(named);
 }
 
