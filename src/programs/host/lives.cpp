@@ -2,6 +2,7 @@
 
 #include <sched.h>
 #include <sys/ioctl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -23,7 +24,8 @@ Thread& Supervisor::add_thread(pid_t id) {
   auto& processes = machine_.processes;
   auto found = std::ranges::find(processes, leader, &Process::id);
   if (found == processes.end()) {
-    const Key randomness = machine_.randomness.with(processes.size() + machine_.ended.size());
+    const Key randomness = machine_.randomness.with(processes.size() + machine_.ended_count);
+    std::erase(machine_.ended, leader);  // Linux reuses ids
     const Process& parent = birth_ ? *birth_->parent : *processes.front();
     found = processes.insert(found, std::make_unique<Process>(leader, randomness, parent));
   }
@@ -94,6 +96,7 @@ void Supervisor::forget_ended() {
     if (!process->has_ended()) continue;
     note_end(*process);
     machine_.ended.push_back(process->id());
+    ++machine_.ended_count;
     wake_vforked(*process);
     for (std::size_t each = machine_.threads.size(); each-- > 0;)
       if (machine_.threads[each]->process == process) forget(*machine_.threads[each]);
@@ -105,6 +108,21 @@ void Supervisor::forget_ended() {
     machine_.signalled();  // its parent gets SIGCHLD
     ++happenings_;
   }
+  reap_orphans();
+}
+
+/// Does the work of init, and forgets the ids that are free again. It looks only at the latest ends, since a
+/// parent may keep thousands of zombies.
+void Supervisor::reap_orphans() {
+  constexpr std::ptrdiff_t kLatest = 64;
+  const auto is_gone = [this](pid_t process) {
+    if (process == first_process_) return false;
+    waitpid(process, nullptr, WNOHANG);
+    return kill(process, 0) != 0 && errno == ESRCH;
+  };
+  std::vector<pid_t>& ended = machine_.ended;
+  ended.erase(std::remove_if(ended.end() - std::min(kLatest, std::ssize(ended)), ended.end(), is_gone),
+              ended.end());
 }
 
 /// After vfork, the parent's thread sleeps until the child calls exec or ends.

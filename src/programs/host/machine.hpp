@@ -77,7 +77,8 @@ struct Machine {
 
   std::vector<std::unique_ptr<Process>> processes = {};
   std::vector<std::unique_ptr<Thread>> threads = {};  ///< in the order of their first calls
-  std::vector<pid_t> ended = {};                      ///< processes
+  std::vector<pid_t> ended = {};                      ///< processes, while they are zombies
+  std::size_t ended_count = 0;                        ///< of all processes that have ended
   std::vector<Timer> timers = {};
 
   /// How processes have ended since the node was last asked. A child that exits with 0 is not among them.

@@ -86,7 +86,7 @@ void Node::start(Tick now) {
 /// random numbers and another folder.
 void Node::find_shortcut(Tick now) {
   const Machine& machine = supervisor_->machine();
-  if (machine.processes.size() != 1 || machine.ended.empty()) return;
+  if (machine.processes.size() != 1 || machine.ended_count == 0) return;
   const std::optional<Launch> first = launch_of(process_, setup_.folder);
   if (!first) return;
   kill();

@@ -29,6 +29,7 @@ namespace hearsay::host {
 
 Supervisor::Supervisor(Machine machine, pid_t process, Files files, std::function<bool()> is_abandoned)
     : machine_(std::move(machine)),
+      first_process_(process),
       is_abandoned_(std::move(is_abandoned)),
       turns_(machine_.randomness.with("turns").block(0, 0, 0, 0)[0]) {
   machine_.processes.push_back(std::make_unique<Process>(process, machine_.randomness.with(0)));

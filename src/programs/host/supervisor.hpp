@@ -123,6 +123,7 @@ class Supervisor {
   void forget(const Thread& thread);
   void note_end(Process& process);
   void forget_ended();
+  void reap_orphans();
   void wake_vforked(const Process& child);
   void notice_signals();
   Status await_sleep(const Thread& thread) const;
@@ -145,6 +146,7 @@ class Supervisor {
   static constexpr int kPatience = 10;  // milliseconds to wait for a call before we look why none comes
 
   Machine machine_;
+  pid_t first_process_;  // the node needs its status
   std::function<bool()> is_abandoned_;
   std::minstd_rand turns_;  // the standard defines its numbers, so all compilers agree
   Tick next_ = 0;
