@@ -1,6 +1,8 @@
 #include "cli/command_line.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
@@ -143,17 +145,34 @@ void make_tables() {
   }
 }
 
+/// Keeps files from getting the number of a closed standard stream. Writes to a closed stdout still fail.
+void reserve_closed_streams() {
+  for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
+    if (fcntl(stream, F_GETFD) < 0) open("/dev/null", stream == STDERR_FILENO ? O_WRONLY : O_RDONLY);
+}
+
+/// Our parent may have blocked or ignored signals. Without SIGCHLD, the exit codes of children are lost.
+/// SIGTERM tells us that a guard was killed.
+///
+/// Ignores SIGPIPE and SIGXFSZ. So a closed pipe, or a file at its size limit, is an error of one write, not
+/// the end of the program.
+void set_up_signals() {
+  for (const int number : {SIGCHLD, SIGTERM}) std::signal(number, SIG_DFL);
+  for (const int number : {SIGPIPE, SIGXFSZ}) std::signal(number, SIG_IGN);
+  sigset_t none;
+  sigemptyset(&none);
+  sigprocmask(SIG_SETMASK, &none, nullptr);
+}
+
 }  // namespace
 
-// Ignores SIGPIPE and SIGXFSZ. So a closed pipe, or a file at its size limit, is an error of one write, not
-// the end of the program.
 int run_command_line(int argc, char** argv, const char* version, const char* commit) {
+  reserve_closed_streams();
+  set_up_signals();
   keep_memory();
   std::set_terminate(end_at_once);
   make_tables();
   runner::set_memory_alarm({.end = end_at_memory_limit, .warn = warn_of_memory});
-  std::signal(SIGPIPE, SIG_IGN);
-  std::signal(SIGXFSZ, SIG_IGN);
   if (argc > 0) set_program_name(argv[0]);
   int exit_code = kPass;
   try {

@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <csignal>
 #include <cstdio>
 #include <memory>
 #include <sstream>
@@ -57,7 +56,6 @@ std::string ask_slurm(std::vector<std::string> words) {
   variables.push_back(nullptr);
   const Printed out;
   const Printed errors;
-  std::signal(SIGCHLD, SIG_DFL);  // if the signal is ignored, the exit code is lost
   posix_spawn_file_actions_t files;
   posix_spawn_file_actions_init(&files);
   posix_spawn_file_actions_adddup2(&files, out.descriptor(), STDOUT_FILENO);

@@ -67,6 +67,8 @@ std::vector<std::string> command_for(const std::vector<std::string>& arguments,
                            "TERM", "GITHUB_ACTIONS"})
     words.insert(words.end(), {"--unset", name});
   words.insert(words.end(), surroundings.environment.begin(), surroundings.environment.end());
+  if (!surroundings.launcher.empty())
+    words.insert(words.end(), {"bash", "-c", surroundings.launcher, "bash"});
   words.emplace_back(HEARSAY_PROGRAM);
   words.insert(words.end(), arguments.begin(), arguments.end());
   return words;

@@ -47,6 +47,7 @@ struct Surroundings {
   std::string out = {};                       ///< the file that its stdout goes to; empty: none
   bool leads_group = false;                   ///< it has a session and a process group of its own
   std::string without_capabilities = {};      ///< that root gives up, such as "-sys_admin"
+  std::string launcher = {};                  ///< a script for bash that starts it with `exec "$@"`
 };
 
 /// How a program ended, and what it printed.

@@ -72,7 +72,6 @@ class OtherHearsay {
     for (std::string& word : words) pointers.push_back(word.data());
     pointers.push_back(nullptr);
     const std::string log = output();
-    std::signal(SIGCHLD, SIG_DFL);  // if the signal is ignored, the exit code is lost
     posix_spawn_file_actions_t files;
     posix_spawn_file_actions_init(&files);
     posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);

@@ -16,7 +16,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <string>
 #include <thread>
 #include <unordered_map>
@@ -25,7 +24,9 @@
 
 #include "base/errors.hpp"
 #include "programs/host/descriptor.hpp"
+#include "programs/host/launch.hpp"
 #include "programs/host/own_files.hpp"
+#include "programs/host/proc.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -62,9 +63,7 @@ void pass_on(int signal, siginfo_t* info, void*) {
 
 /// Returns 0 if the process is gone.
 pid_t parent_of(pid_t process) {
-  std::ifstream file("/proc/" + std::to_string(process) + "/stat");
-  std::string text;
-  std::getline(file, text);
+  const std::string text = read_small_file(fmt::format("/proc/{}/stat", process));
   const std::size_t name_end = text.rfind(')');  // a name may contain ')'
   pid_t parent = 0;
   if (name_end != std::string::npos && text.size() > name_end + 4)
@@ -96,6 +95,7 @@ std::vector<pid_t> descendants() {
 
 [[noreturn]] void end_as(int status) {
   if (WIFSIGNALED(status)) {
+    prctl(PR_SET_DUMPABLE, 0);  // else our core file replaces that of the child
     signal(WTERMSIG(status), SIG_DFL);
     raise(WTERMSIG(status));
   }
@@ -104,7 +104,13 @@ std::vector<pid_t> descendants() {
 
 constexpr std::array kPassedOn = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
 
-[[noreturn]] void guard(pid_t child, const sigset_t& blocked) {
+bool has_children() {
+  siginfo_t any = {};
+  return waitid(P_ALL, 0, &any, WEXITED | WNOHANG | WNOWAIT | __WALL) == 0;
+}
+
+/// Passes signals on to the child until it ends, and returns its status.
+int follow_child(pid_t child, const sigset_t& blocked) {
   guarded = child;
   struct sigaction action = {};
   action.sa_sigaction = pass_on;
@@ -112,15 +118,21 @@ constexpr std::array kPassedOn = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
   for (const int number : kPassedOn) sigaction(number, &action, nullptr);
   sigprocmask(SIG_SETMASK, &blocked, nullptr);
   int status = 0;
-  while (waitpid(child, &status, 0) < 0) continue;
+  while (waitpid(child, &status, 0) < 0)
+    if (errno != EINTR) return W_EXITCODE(0, SIGKILL);
+  return status;
+}
+
+[[noreturn]] void guard(pid_t child, const sigset_t& blocked) {
+  const int status = follow_child(child, blocked);
   end_descendants();
   remove_room();
   end_as(status);
 }
 
-/// Returns 0 in the child, which gets SIGTERM if this process dies. Orphans become children of both.
+/// Returns 0 in the child, which gets SIGTERM if this process dies. The child adopts the orphans among its
+/// descendants.
 pid_t fork_child() {
-  prctl(PR_SET_CHILD_SUBREAPER, 1);
   const pid_t parent = getpid();
   const pid_t child = fork();
   if (child < 0) throw CannotRun("cannot start another process");
@@ -131,10 +143,20 @@ pid_t fork_child() {
   return 0;
 }
 
+/// Returns only in the child, which keeps our name and process group.
+void fork_detached_guard(const sigset_t& blocked) {
+  const pid_t child = fork_child();
+  if (child == 0) return;
+  setpgid(0, 0);
+  prctl(PR_SET_NAME, "guard");
+  guard(child, blocked);
+}
+
 }  // namespace
 
 void be_guarded() {
   if (guarded != 0) return;
+  raise_file_limit();
   std::fflush(nullptr);
   sigset_t passed;
   sigset_t before;
@@ -142,12 +164,15 @@ void be_guarded() {
   for (const int number : kPassedOn) sigaddset(&passed, number);
   sigprocmask(SIG_BLOCK, &passed, &before);
   room() = make_folder();
-  if (const pid_t child = fork_child()) guard(child, before);
-  if (const pid_t child = fork_child()) {
-    setpgid(0, 0);
-    prctl(PR_SET_NAME, "guard");
-    guard(child, before);
+  if (has_children()) {
+    // A guard could not tell their orphans from those of nodes. So this process only waits.
+    if (const pid_t child = fork_child()) end_as(follow_child(child, before));
+    fork_detached_guard(before);
+  } else {
+    prctl(PR_SET_CHILD_SUBREAPER, 1);
+    if (const pid_t child = fork_child()) guard(child, before);
   }
+  fork_detached_guard(before);
   guarded = getpid();
   std::atexit(remove_room);  // in case the guards are killed
   sigprocmask(SIG_SETMASK, &before, nullptr);

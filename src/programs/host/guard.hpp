@@ -12,6 +12,8 @@ namespace hearsay::host {
 /// passes signals on to it, kills all processes that the child left behind, and ends as the child did. The
 /// second guard has its own name and process group, so it outlives a SIGKILL to all of Hearsay's. Call this
 /// before there are threads. Later calls do nothing.
+///
+/// If this process has children already, it forks once more and is no guard itself. So they are left alone.
 void be_guarded();
 
 /// The canonical path of the folder that TMPDIR names.

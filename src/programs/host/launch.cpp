@@ -155,6 +155,8 @@ std::vector<std::string> texts_in(const std::string& path) {
 
 }  // namespace
 
+void raise_file_limit() { file_limit(); }
+
 pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, Filter* filter,
             const PrivatePaths* paths) {
   Plan plan = {{}, launches.front().folder.c_str(), files, file_limit(), filter, paths, kept_capabilities()};
