@@ -110,7 +110,8 @@ measure::Outcome checked_programs(const Run& run, const Run& again, scenario::Sc
   if (outcome.interrupted) return outcome;
   scenario.programs.logs.clear();
   measure::Outcome second = again(scenario, observer);
-  if (second.interrupted) return second;
+  outcome.interrupted = second.interrupted;
+  if (outcome.interrupted) return outcome;  // the second run may not have reached a crash
   const auto& first = outcome.programs.value().journal->messages;
   const auto& other = second.programs.value().journal->messages;
   if (first == other && outcome.trace_digest == second.trace_digest) return outcome;

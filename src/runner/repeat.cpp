@@ -69,7 +69,9 @@ class Repeater {
 
   void ended(std::uint32_t index, Runs end) {
     const std::lock_guard lock(mutex_);
-    if (!end.outcome || end.outcome->interrupted) lower_limit(index + 1);
+    if (!end.outcome) lower_limit(index + 1);
+    // All runs of programs that have begun count, since a later one may have seen a crash.
+    if (end.outcome && end.outcome->interrupted) lower_limit(end.outcome->programs ? next_ : index + 1);
     ended_.add(index, std::move(end));
     while (ended_.taken() < limit_ && settle_next()) look(ended_.taken());
     watch_.done(ended_.taken());

@@ -52,6 +52,7 @@ using Enough = std::function<bool(const measure::Outcome& merged)>;
 /// is the last one that counts. If it was interrupted, the result has the runs before it and its own part. If
 /// it threw, the result has the runs before it and the exception. If `watch` interrupts between two runs, the
 /// result has the runs that are done. In all these cases, the outcome is marked as interrupted.
+/// Programs are an exception: after an interruption, all their runs that have begun count.
 ///
 /// With `enough`, `repeat` is the greatest number of runs. Runs after those that were enough do not count,
 /// and the outcome is marked as sequential.

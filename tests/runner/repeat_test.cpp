@@ -14,6 +14,7 @@
 #include <thread>
 #include <vector>
 
+#include "runner/determinism.hpp"
 #include "tests/support/wait_until.hpp"
 
 namespace hearsay::runner {
@@ -306,6 +307,39 @@ TEST(RunsOneAfterTheOther, StayOnTheThreadOfTheCallerAndReportToTheWatch) {
       watch);
   EXPECT_THAT(threads, ElementsAre(std::this_thread::get_id()));
   EXPECT_EQ(watch.reports, 3);
+}
+
+measure::Outcome interrupted_program(std::uint64_t seed, bool has_crashed) {
+  measure::Outcome outcome = outcome_of(seed);
+  outcome.interrupted = true;
+  outcome.programs.emplace().figures.resize(1);
+  if (has_crashed) outcome.programs->findings.push_back({.text = "node 0 crashed", .figure = "crashes"});
+  return outcome;
+}
+
+TEST(InterruptedPrograms, KeepTheCrashOfALaterSeed) {
+  std::atomic<int> begun = 0;
+  const measure::Outcome all = runs(5, 2, [&](const scenario::Scenario& each, engine::Observer&) {
+    ++begun;
+    wait_until([&] { return begun >= 2; });
+    return interrupted_program(each.seed, each.seed > kFirstSeed);
+  });
+  EXPECT_EQ(all.runs, 2U);
+  EXPECT_EQ(all.programs.value().findings.size(), 1U);
+}
+
+TEST(InterruptedPrograms, KeepACrashThatTheSecondRunDidNotReach) {
+  scenario::Scenario scenario = some_scenario();
+  scenario.programs.command = "node";
+  measure::Outcome whole = interrupted_program(kFirstSeed, true);
+  whole.interrupted = false;
+  const runner::Run twice =
+      checked([&](const auto&, auto&) { return whole; },
+              [](const auto&, auto&) { return interrupted_program(kFirstSeed, false); });
+  Told watch;
+  const measure::Outcome outcome = twice(scenario, watch);
+  EXPECT_TRUE(outcome.interrupted);
+  EXPECT_EQ(outcome.programs.value().findings.size(), 1U);
 }
 
 }  // namespace
