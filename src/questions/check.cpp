@@ -16,6 +16,7 @@
 #include "results/verdict/doubt.hpp"
 #include "results/verdict/sequential.hpp"
 #include "results/verdict/verdict.hpp"
+#include "runner/listening.hpp"
 #include "runner/runs_at_once.hpp"
 
 namespace hearsay::questions {
@@ -47,6 +48,17 @@ std::vector<std::string> unsound(const Scenario& scenario, const measure::Outcom
     why.emplace_back("no node learned anything");
   return why;
 }
+
+/// Tells the progress of a batch as a part of all runs.
+class LaterBatch final : public runner::Forwarding<runner::Watch> {
+ public:
+  LaterBatch(runner::Watch& all, std::uint32_t earlier) : Forwarding(all), earlier_(earlier) {}
+
+  void done(std::uint32_t runs) override { next_.done(earlier_ + runs); }
+
+ private:
+  std::uint32_t earlier_;
+};
 
 /// The runs of one scenario, and those of the older program if there is no baseline.
 class CheckedRuns {
@@ -117,20 +129,24 @@ class CheckedRuns {
  private:
   /// Two programs take turns, seed by seed, so that changes in the machine's load affect both.
   void run_in_turns(std::uint32_t runs) {
-    const std::size_t sides = work_.older ? 2 : 1;
-    std::vector<Scenario> scenarios;
-    for (std::uint32_t run = now_ ? now_->runs : 0; run < runs; ++run) {
-      if (work_.older) scenario::set_seed(scenarios.emplace_back(*work_.older), work_.scenario.seed + run);
-      scenario::set_seed(scenarios.emplace_back(work_.scenario), work_.scenario.seed + run);
-    }
+    constexpr std::uint32_t kSeedsOfBatch = 512;  // Each run of a batch needs its own copy of the scenario.
+    const std::uint32_t sides = work_.older ? 2 : 1;
+    const std::uint32_t made = now_ ? now_->runs : 0;
     const auto take = [&](std::size_t i, runner::Runs run) {
       if (run.thrown && !runner_.interrupted()) std::rethrow_exception(run.thrown);
       if (run.outcome) runner::merge_next((i + 1) % sides == 0 ? now_ : older_, *std::move(run.outcome));
       return true;
     };
-    runner::Progress progress(listener_, std::nullopt, static_cast<std::uint32_t>(scenarios.size()),
-                              work_.scenario.name);
-    runner_.run_each(scenarios, take, progress);
+    runner::Progress progress(listener_, std::nullopt, (runs - made) * sides, work_.scenario.name);
+    for (std::uint32_t first = made; first < runs && !runner_.interrupted(); first += kSeedsOfBatch) {
+      std::vector<Scenario> scenarios;
+      for (std::uint32_t run = first; run < std::min(runs, first + kSeedsOfBatch); ++run) {
+        if (work_.older) scenario::set_seed(scenarios.emplace_back(*work_.older), work_.scenario.seed + run);
+        scenario::set_seed(scenarios.emplace_back(work_.scenario), work_.scenario.seed + run);
+      }
+      LaterBatch batch(progress, (first - made) * sides);
+      runner_.run_each(scenarios, take, batch);
+    }
   }
 
   runner::Runner& runner_;
