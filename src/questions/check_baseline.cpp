@@ -12,6 +12,7 @@
 #include "questions/check_sides.hpp"
 #include "questions/earlier_presets.hpp"
 #include "results/verdict/comparable.hpp"
+#include "scenario/given_secrets.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/secrets.hpp"
 
@@ -44,6 +45,20 @@ bool is_only_renamed(const std::string& key, const Keys& before, const Keys& now
   return key.ends_with(".image") && id_in(before) == id_in(now);
 }
 
+/// A baseline may spell out a secret that no scenario of today has.
+std::string shown_without_secrets(const std::string& key, const Keys& before, const Scenario& today) {
+  const std::string& value = before.at(key);
+  if (value.find("<secret:") != std::string::npos) return shortened(value);
+  std::string text = scenario::without_secrets(value, scenario::secrets_in_variable(key, value));
+  const std::string placeholder = '{' + key.substr(key.rfind('.') + 1) + '}';  // as in "--password {word}"
+  for (const auto& [other, use] : before)
+    if (const std::size_t at = use.find(placeholder); at != std::string::npos)
+      text = scenario::without_secrets(
+          text,
+          scenario::secrets_in_variable(other, std::string(use).replace(at, placeholder.size(), value)));
+  return shortened(scenario::without_secrets(text, scenario::secrets_of(today)));
+}
+
 void tell_changes(const Block& before, const std::string& program, Comparison& work) {
   if (before.program != program)
     work.told.push_back(fmt::format("{} {}, this is {}",
@@ -60,13 +75,9 @@ void tell_changes(const Block& before, const std::string& program, Comparison& w
     if (says_the_same(value_in(before.keys), value_in(work.keys))) continue;
     if (scenario::has_containers(work.scenario.programs) && is_only_renamed(key, before.keys, work.keys))
       continue;
-    const std::string was = value_in(before.keys);  // No scenario of today has its secrets.
-    work.told.push_back(fmt::format(
-        "{} was {}, now is {}", key,
-        before.keys.contains(key)
-            ? scenario::without_secrets(was, scenario::secrets_in_variable(key, before.keys.at(key)))
-            : was,
-        value_in(work.keys)));
+    const std::string was =
+        before.keys.contains(key) ? shown_without_secrets(key, before.keys, work.scenario) : "not set";
+    work.told.push_back(fmt::format("{} was {}, now is {}", key, was, value_in(work.keys)));
   }
   if (!same_node_faults(before.keys, work.scenario))
     work.gaps.emplace_back("the number of messages is not compared, since the faults on nodes have changed");
@@ -84,6 +95,9 @@ void attach(Block before, const CheckTerms& terms, Comparison& work) {
   const bool has_earlier_preset =
       before.keys.contains("gossip.like") && !before.keys.contains("gossip.protocol");
   if (before.keys.contains("gossip.like")) before.keys.erase("gossip.protocol");  // see block_of
+  for (auto& [key, value] : before.keys)
+    if (work.keys.contains(key) && scenario::differ_only_in_secrets(value, work.keys.at(key)))
+      value = work.keys.at(key);
   tell_changes(before, terms.program, work);
   if (has_earlier_preset && uses_preset(work.scenario)) {
     std::ranges::move(use_earlier_preset(work.scenario), std::back_inserter(work.set));

@@ -93,15 +93,60 @@ ListedSecret read_secret(const Member& entry) {
           place == nullptr};
 }
 
-std::vector<ListedSecret> listed_secrets(const Table& tree) {
+const Member* list_of_secrets(const Table& tree) {
   const Member* const nodes = tree.find("nodes");
-  const Member* const listed = nodes == nullptr || nodes->node.as<Table>() == nullptr
-                                   ? nullptr
-                                   : nodes->node.as<Table>()->find(kKeyOfSecrets);
-  if (listed == nullptr) return {};
+  return nodes == nullptr || nodes->node.as<Table>() == nullptr
+             ? nullptr
+             : nodes->node.as<Table>()->find(kKeyOfSecrets);
+}
+
+std::vector<std::string> unlisted_in(const Table& tree, const std::string& text) {
+  static const Pattern reference(R"(<secret:(\w+)(?::\w+)?>)");
+  std::vector<std::string> names;
+  for (const std::string_view name : reference.all_in(text))
+    if (can_name_secret(tree, std::string(name))) names.emplace_back(name);
+  return names;
+}
+
+template <typename AnyNode, typename Visit>
+void visit_references(AnyNode& node, const Visit& visit) {
+  if (auto* const text = std::get_if<Text>(&node.value);
+      text != nullptr && (!text->concealed.empty() || text->text.find("<secret:") != std::string::npos))
+    visit(*text);
+  if (auto* const array = std::get_if<Array>(&node.value))
+    for (auto& each : *array) visit_references(each, visit);
+  if (auto* const table = std::get_if<Table>(&node.value))
+    for (auto& each : table->members) visit_references(each.node, visit);
+}
+
+/// Calls `visit` for each text that is saved with a reference.
+template <typename AnyTable, typename Visit>
+void for_each_reference(AnyTable& tree, const Visit& visit) {
+  for (const char* const key : kSectionsWithSecrets)
+    if (auto* const section = tree.find(key)) visit_references(section->node, visit);
+}
+
+/// Also returns those that only a reference names.
+std::vector<ListedSecret> listed_secrets(const Table& tree) {
+  std::vector<ListedSecret> all;
+  for_each_reference(tree, [&](const Text& text) {
+    for (const std::string& name : unlisted_in(tree, text.text + text.concealed)) {
+      const std::optional<std::string> value = unlisted_secret(name);
+      if (std::ranges::count(all, name, &ListedSecret::key) > 0 ||
+          (!value && unlisted_in(tree, text.text).empty()))
+        continue;
+      all.push_back({name,
+                     value,
+                     {text.first, fmt::format("the secret {0} is missing; set the environment variable {0}, "
+                                              "or give this key again with --set",
+                                              name)},
+                     true});
+    }
+  });
+  const Member* const listed = list_of_secrets(tree);
+  if (listed == nullptr) return all;
   const Table* const table = listed->node.as<Table>();
   if (table == nullptr) refuse_secrets(listed->node.where);
-  std::vector<ListedSecret> all;
   std::ranges::transform(table->members, std::back_inserter(all), read_secret);
   return all;
 }
@@ -133,15 +178,13 @@ std::vector<SecretSpelling> spellings_in(const std::vector<ListedSecret>& secret
 /// Calls `visit` for each text that reaches a program, with the key of that text.
 void for_each_text(Node& node, std::string_view key, bool reaches_program,
                    const std::function<void(std::string_view key, Text&)>& visit) {
-  static const Pattern of_program(
-      "^(?:command|env|args|entrypoint|text|run|http|send|stdin|body|headers|values|files)$");
   if (auto* const text = std::get_if<Text>(&node.value); text != nullptr && reaches_program)
     visit(key, *text);
   if (auto* const array = std::get_if<Array>(&node.value))
     for (Node& each : *array) for_each_text(each, key, reaches_program, visit);
   if (auto* const table = std::get_if<Table>(&node.value))
     for (Member& each : table->members)
-      for_each_text(each.node, each.key, reaches_program || of_program.is_in(each.key), visit);
+      for_each_text(each.node, each.key, reaches_program || is_for_program(each.key), visit);
 }
 
 /// Replaces one side of each spelling by the other, in one pass. A short text must be a whole word.
@@ -165,6 +208,12 @@ std::string respelled(std::string_view text, const std::vector<SecretSpelling>& 
 }
 
 }  // namespace
+
+bool is_for_program(std::string_view key) {
+  static const Pattern of_program(
+      "^(?:command|env|args|entrypoint|text|run|http|send|stdin|body|headers|values|files)$");
+  return of_program.is_in(key);
+}
 
 void declare_secrets(Table& tree, const std::vector<OuterVariable>& variables) {
   std::vector<std::string> by_use;
@@ -231,7 +280,7 @@ std::vector<Problem> reveal_secrets(Table& tree) {
   const std::vector<ListedSecret> secrets = listed_secrets(tree);
   if (secrets.empty()) return {};
   const std::vector<SecretSpelling> all = spellings_in(secrets);
-  for_each_text(tree.find("nodes")->node, "", false, [&](std::string_view, Text& text) {
+  for_each_reference(tree, [&](Text& text) {
     if (std::string plain = respelled(text.text, all, &SecretSpelling::reference, &SecretSpelling::text);
         text.concealed.empty() && plain != text.text)
       text.concealed = std::exchange(text.text, std::move(plain));
@@ -240,6 +289,34 @@ std::vector<Problem> reveal_secrets(Table& tree) {
   for (const ListedSecret& each : secrets)
     if (!each.value) missing.push_back(each.if_missing);
   return missing;
+}
+
+std::set<std::string> unlisted_references(const Table& tree) {
+  std::set<std::string> names;
+  for_each_reference(tree, [&](const Text& text) {
+    for (const std::string& name : unlisted_in(tree, text.text + text.concealed)) names.insert(name);
+  });
+  return names;
+}
+
+bool can_name_secret(const Table& tree, const std::string& name) {
+  const Member* const listed = list_of_secrets(tree);
+  return listed == nullptr || listed->node.as<Table>() == nullptr ||
+         listed->node.as<Table>()->find(name) == nullptr;
+}
+
+std::string with_references(std::string_view text, const NamedSecrets& secrets) {
+  std::vector<SecretSpelling> all;
+  for (const auto& [name, value] : secrets) all.push_back({fmt::format("<secret:{}>", name), value});
+  std::ranges::stable_sort(all, std::greater(), [](const SecretSpelling& each) { return each.text.size(); });
+  return respelled(text, all, &SecretSpelling::text, &SecretSpelling::reference);
+}
+
+Table with_given_secrets(Table tree) {
+  for_each_reference(tree, [&](Text& text) {
+    if (!unlisted_in(tree, text.concealed).empty()) text.concealed.clear();
+  });
+  return tree;
 }
 
 std::vector<std::string> referenced_secrets(const Table& tree) {

@@ -212,6 +212,33 @@ bool is_masked_form(std::string_view masked, std::string_view text) {
   return Pattern(pattern + '$').is_in(text);
 }
 
+std::vector<PrintedWord> printed_words(std::string_view command) {
+  static const Pattern word(R"((?:'[^']*'|\\'|[^\s'])+)");
+  static const Pattern piece(R"('([^']*)'|\\(')|([^']))");
+  std::vector<PrintedWord> all;
+  for (const std::string_view each : word.all_in(command)) {
+    const auto begin = static_cast<std::size_t>(each.data() - command.data());
+    all.push_back({fmt::to_string(fmt::join(piece.all_in(each), "")), begin, begin + each.size()});
+  }
+  return all;
+}
+
+std::string command_without_secrets(const std::string& command, const std::vector<std::string>& secrets) {
+  static const Pattern of_scenario(R"(^[^=:\s]+\.(?:toml|ya?ml|json#\w+)$)");
+  if (without_secrets(command, secrets) == command) return command;
+  std::string text;
+  std::size_t done = 0;
+  for (const PrintedWord& word : printed_words(command)) {
+    std::error_code error;
+    if (!of_scenario.is_in(word.text) && !std::filesystem::exists(word.text, error)) continue;
+    if (std::ranges::count(secrets_in(command.substr(0, word.end)), word.text) > 0) continue;
+    text.append(without_secrets(command.substr(done, word.begin - done), secrets))
+        .append(command, word.begin, word.end - word.begin);
+    done = word.end;
+  }
+  return text + without_secrets(command.substr(done), secrets);
+}
+
 std::string without_secrets(std::string text, const std::vector<std::string>& secrets) {
   for (const std::string& secret : secrets) {
     std::string masked;

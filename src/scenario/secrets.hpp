@@ -31,6 +31,17 @@ std::string text_of_secret_file(const std::string& path);
 /// that is copied from a summary still names its bug.
 bool is_masked_form(std::string_view masked, std::string_view text);
 
+/// A word of a command that Hearsay has printed.
+struct PrintedWord {
+  std::string text;  ///< without its quotes
+  std::size_t begin;
+  std::size_t end;
+};
+std::vector<PrintedWord> printed_words(std::string_view command);
+
+/// As `without_secrets`, but the paths of scenarios and of existing files stay whole.
+std::string command_without_secrets(const std::string& command, const std::vector<std::string>& secrets);
+
 /// Returns the text with "***" in the place of each secret.
 std::string without_secrets(std::string text, const std::vector<std::string>& secrets);
 

@@ -12,6 +12,7 @@
 #include "base/unicode.hpp"
 #include "scenario/deployment_reader.hpp"
 #include "scenario/fault_reader.hpp"
+#include "scenario/given_secrets.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/toml.hpp"
 
@@ -144,6 +145,7 @@ void filter_routes_of_nats(Table& tree) {
 void apply(const std::vector<std::string>& settings, Table& tree, std::vector<Problem>& problems) {
   for (const std::string& setting : settings) apply_one(setting, tree, problems);
   filter_routes_of_nats(tree);
+  if (!settings.empty()) take_given_secrets(tree);
 }
 
 bool is_setting(const Location& where) { return where.file.starts_with(kPlace); }

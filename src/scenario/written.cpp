@@ -7,6 +7,7 @@
 
 #include "base/unicode.hpp"
 #include "scenario/decode.hpp"
+#include "scenario/secret_references.hpp"
 
 namespace hearsay::scenario {
 std::string toml_string(std::string_view text) {
@@ -95,6 +96,12 @@ std::string toml_lines(const Table& table) { return lines_of(table, false); }
 std::string toml_value(const Node& node) { return written(node, false); }
 
 std::string to_toml(const Table& tree) { return file_of(tree, false); }
-std::string to_readable_toml(const Table& tree) { return file_of(tree, true); }
+std::string to_readable_toml(const Table& tree) {
+  std::string text = file_of(tree, true);
+  for (const std::string& name : unlisted_references(tree))
+    text +=
+        fmt::format("\n# This file leaves out a secret. To run it, set the environment variable {}.\n", name);
+  return text;
+}
 
 }  // namespace hearsay::scenario

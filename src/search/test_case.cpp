@@ -5,6 +5,7 @@
 
 #include "base/units.hpp"
 #include "scenario/fault_writer.hpp"
+#include "scenario/given_secrets.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::search {
@@ -102,6 +103,7 @@ std::string TestCase::toml() const {
   scenario::Array expected;
   for (const scenario::Expectation& each : expectations) expected.push_back({{}, table_of_expectation(each)});
   if (!expected.empty()) file.set("", "expect", std::move(expected));
+  scenario::conceal_commands(file.rest);
   return scenario::to_readable_toml(file.rest);
 }
 

@@ -27,6 +27,7 @@
 #include "cli/input/variants.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/output/output.hpp"
+#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/check_advice.hpp"
 #include "cli/runs/other_hearsay.hpp"
@@ -171,6 +172,7 @@ int update(const std::vector<Comparison>& all, const CheckOptions& options) {
   const std::size_t count = baseline::update(options.baseline, blocks);
   options.outputs.say_line(
       fmt::format("{} was written: measured {} of its {} scenarios", options.baseline, all.size(), count));
+  tell_of_given_secrets();
   return kPass;
 }
 

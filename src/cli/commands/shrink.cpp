@@ -14,6 +14,7 @@
 #include "cli/input/load.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/kept_run.hpp"
+#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "questions/shrink/shrink.hpp"
 #include "runner/interrupt.hpp"
@@ -54,7 +55,7 @@ int shrink(const ShrinkOptions& options) {
   }
   std::string text = fmt::format("# The smallest failure like {}, found in {} runs:\n#\n",
                                  printable(options.path), found->runs);
-  for (const std::string& line : found->story) text += "# " + line + '\n';
+  for (const std::string& line : found->story) text += "# " + masked_for(report::Reader::people, line) + '\n';
   print(text + '\n');
   print(Verbatim{found->toml});
   return runner::interrupted() ? kInterrupted : kPass;

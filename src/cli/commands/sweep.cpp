@@ -40,6 +40,7 @@
 #include "runner/progress.hpp"
 #include "runner/rows.hpp"
 #include "runner/worlds.hpp"
+#include "scenario/given_secrets.hpp"
 #include "scenario/reader.hpp"
 
 namespace hearsay::cli {
@@ -104,7 +105,7 @@ bool marks_presets(const SweepOptions& options, const std::vector<Variant>& rows
 store::Plan plan_of(const SweepOptions& options, const std::string& program,
                     const std::vector<Variant>& rows) {
   store::Plan plan{.program = program,
-                   .command = command_of(options),
+                   .command = scenario::concealed_options(command_of(options)),
                    .file = options.path,
                    .scenario = std::string(marks_presets(options, rows) ? kMarkOfPresets : "") +
                                checksum_of_programs(rows) + text_of_sweep(options.path, options.overrides),

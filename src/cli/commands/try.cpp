@@ -26,6 +26,7 @@
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "scenario/mount_date.hpp"
+#include "scenario/secret_references.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -92,6 +93,7 @@ std::string conditions_of(const questions::Subject& subject, const TryOptions& o
   scenario::Table keys =
       subject.file.written ? scenario::without_date_of_mounts(*subject.file.written) : scenario::Table();
   keys.erase("known");
+  keys = scenario::with_given_secrets(std::move(keys));  // The nights of earlier releases have this checksum.
   std::string command;
   std::istringstream words(tried_command(options.command));
   for (std::string word; words >> word;)  // The folder of a program may change from night to night.

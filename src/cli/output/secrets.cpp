@@ -1,8 +1,12 @@
 #include "cli/output/secrets.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <mutex>
 
+#include "cli/print.hpp"
+#include "scenario/given_secrets.hpp"
 #include "scenario/secrets.hpp"
 
 namespace hearsay::cli {
@@ -22,6 +26,14 @@ void note_secrets(const scenario::Scenario& scenario) {
   for (std::string& secret : scenario::secrets_of(scenario))
     if (std::ranges::count(all, secret) == 0) all.push_back(std::move(secret));
   std::ranges::stable_sort(all, std::greater(), &std::string::size);
+}
+
+void tell_of_given_secrets() {
+  for (const auto& [name, value] : scenario::given_secrets())
+    tell(
+        fmt::format("the secret {0} is not saved; give the same --set again, or set the environment variable "
+                    "{0} for a scenario that has <secret:{0}>\n",
+                    name));
 }
 
 const std::vector<std::string>& noted_secrets() { return secrets_of_command(); }

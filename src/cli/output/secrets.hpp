@@ -12,6 +12,9 @@ namespace hearsay::cli {
 /// Several threads may call this, but none may read the secrets meanwhile.
 void note_secrets(const scenario::Scenario& scenario);
 
+/// Says how to supply the secrets that a written file leaves out.
+void tell_of_given_secrets();
+
 /// Longer ones come first.
 const std::vector<std::string>& noted_secrets();
 

@@ -9,6 +9,7 @@
 #include "programs/checks/judge.hpp"
 #include "results/report/layout.hpp"
 #include "results/verdict/sequential.hpp"
+#include "scenario/given_secrets.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -24,7 +25,9 @@ CheckOptions as_in_baseline(CheckOptions options, const Comparison& work) {
     if (!work.keys.contains(key))
       settings.push_back(setting);
     else if (before.contains(key))
-      settings.push_back(before.at(key) == work.keys.at(key) ? setting : key + '=' + before.at(key));
+      settings.push_back(before.at(key) == work.keys.at(key)
+                             ? setting
+                             : scenario::concealed_setting(key + '=' + before.at(key)));
   }
   options.overrides.set = std::move(settings);
   if (options.overrides.loss)

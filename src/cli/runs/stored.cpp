@@ -16,6 +16,7 @@
 #include "cli/output/secrets.hpp"
 #include "questions/earlier_presets.hpp"
 #include "runner/at_once.hpp"
+#include "scenario/given_secrets.hpp"
 
 namespace hearsay::cli {
 
@@ -74,7 +75,7 @@ namespace {
 
 std::string command_from_here(const store::Plan& plan) {
   const std::string here = to_this_folder();
-  return plan.command.substr(plan.command.starts_with(here) ? here.size() : 0);
+  return scenario::concealed_options(plan.command.substr(plan.command.starts_with(here) ? here.size() : 0));
 }
 
 /// Makes a row of a stored result. Removes line numbers, since they belong to the text in the store, not to

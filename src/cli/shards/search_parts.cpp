@@ -24,6 +24,7 @@
 #include "results/report/table.hpp"
 #include "results/report/tried.hpp"
 #include "runner/slurm.hpp"
+#include "scenario/given_secrets.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -84,14 +85,32 @@ void write_json(const std::string& path, const std::string& json) {
   if (!why.empty()) throw CannotRun(fmt::format("{}: cannot be written: {}", path, why));
 }
 
+/// The files of earlier releases spell out the secrets from --set.
+record::Record with_references(record::Record search) {
+  for (auto& [bug, example] : search.examples) {
+    example.scenario = scenario::concealed_scenario(example.scenario, search.identity.options);
+    example.repeat = scenario::concealed_options(example.repeat);
+  }
+  search.identity.options = scenario::concealed_options(search.identity.options);
+  return search;
+}
+
+record::Record search_as_saved(const std::string& path) {
+  return record::parse_record(text_of_json(path, "a part of a search"), path);
+}
+
+record::Nights nights_as_saved(const std::string& path) {
+  return record::parse_nights(text_of_json(path, "a file of nights"), path);
+}
+
 /// Returns the examples in the file of a search, or in a file of nights, by their names for `scenario_in`.
 std::map<std::string, record::Example> examples_in(const std::string& path) {
   std::map<std::string, record::Example> all;
   if (precious(path) == kFileOfNights) {
-    for (const record::History& history : record::histories_of(read_nights(path)))
+    for (const record::History& history : record::histories_of(nights_as_saved(path)))
       for (const record::Trend& trend : history.trends) all.emplace(trend.key, trend.example);
   } else {
-    for (const auto& [bug, example] : read_search(path).examples) all.emplace(bug.name, example);
+    for (const auto& [bug, example] : search_as_saved(path).examples) all.emplace(bug.name, example);
   }
   std::erase_if(all, [](const auto& each) { return each.second.scenario.empty(); });
   return all;
@@ -99,12 +118,12 @@ std::map<std::string, record::Example> examples_in(const std::string& path) {
 
 }  // namespace
 
-record::Record read_search(const std::string& path) {
-  return record::parse_record(text_of_json(path, "a part of a search"), path);
-}
+record::Record read_search(const std::string& path) { return with_references(search_as_saved(path)); }
 
 record::Nights read_nights(const std::string& path) {
-  return record::parse_nights(text_of_json(path, "a file of nights"), path);
+  record::Nights nights = nights_as_saved(path);
+  for (record::Night& night : nights.all) night.record = with_references(std::move(night.record));
+  return nights;
 }
 
 record::Nights add_nights(const std::string& path, std::vector<record::Night>& searches) {

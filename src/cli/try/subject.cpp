@@ -173,7 +173,10 @@ std::optional<Probed> probe_subject(const std::string& command, const SubjectOpt
       described ? Probed{*described, {}, described->file.files} : probe_unknown(command, options);
   if (!probed) return {};
   questions::Subject& subject = probed->subject;
-  if (!described && !options.set.empty()) subject = with_settings(subject, options.set);
+  if (!described && !options.set.empty()) {
+    subject = with_settings(subject, options.set);
+    note_secrets(subject.file);
+  }
   if (subject.server() && !options.workload.empty())
     throw InputError("--workload is for programs that speak Maelstrom's protocol, not for a server");
   if (subject.has_one_process() && options.crash)

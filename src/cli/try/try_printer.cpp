@@ -26,6 +26,7 @@
 #include "results/report/layout.hpp"
 #include "results/report/table.hpp"
 #include "runner/interrupt.hpp"
+#include "scenario/given_secrets.hpp"
 #include "search/generate.hpp"
 
 namespace hearsay::cli {
@@ -130,6 +131,8 @@ std::string TryPrinter::command_to_repeat(const questions::Row& row) const {
   if (subject_.crash && row.name != "crash") with += " --crash";
   if (row.test.seed != 1) with += fmt::format(" --seed {}", row.test.seed);
   std::string settings;
+  for (const std::string& setting : options_.subject.set)  // The written scenario lacks their secrets.
+    if (scenario::concealed_setting(setting) != setting) settings += " --set " + shell_word(setting);
   const auto set = [&](const std::string& key, std::optional<Duration> time, std::optional<Duration> usual) {
     if (time && time != usual) settings += " --set " + shell_word(key + '=' + format_duration(*time));
   };

@@ -116,8 +116,12 @@ void mask_secrets(Json& value, const std::vector<std::string>& secrets) {
   if (auto* const text = value.get_ptr<std::string*>())
     *text = scenario::without_secrets(std::move(*text), secrets);
   if (value.is_structured())
-    for (const auto& [key, inner] : value.items())
-      if (key != "kind") mask_secrets(inner, secrets);
+    for (const auto& [key, inner] : value.items()) {
+      if (key == "repeat" && inner.is_string())
+        inner = scenario::command_without_secrets(inner.get<std::string>(), secrets);
+      else if (key != "kind")
+        mask_secrets(inner, secrets);
+    }
 }
 
 }  // namespace

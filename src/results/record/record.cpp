@@ -1,4 +1,5 @@
 #include "results/record/record.hpp"
+#include "scenario/given_secrets.hpp"
 
 #include <fmt/format.h>
 
@@ -78,9 +79,10 @@ void join_example(Example& own, const Example& other) {
 }  // namespace
 
 std::string Identity::difference(const Identity& other) const {
-  if (other.program != program || other.options != options)
-    return fmt::format("it is of `try{} {}`, not of `try{} {}`", other.options, other.program, options,
-                       program);
+  const std::string ours = scenario::concealed_options(options);
+  const std::string theirs = scenario::concealed_options(other.options);
+  if (other.program != program || theirs != ours)
+    return fmt::format("it is of `try{} {}`, not of `try{} {}`", theirs, other.program, ours, program);
   if (other.shards != shards) return fmt::format("its search has {} shards, not {}", other.shards, shards);
   if (other.maker != maker) return fmt::format("it was made by {}, not by {}", other.maker, maker);
   return "";

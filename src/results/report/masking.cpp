@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/text.hpp"
+#include "scenario/given_secrets.hpp"
 #include "scenario/secrets.hpp"
 #include "scenario/written.hpp"
 
@@ -23,7 +24,15 @@ void Masking::mask(std::string& sentence) const {
   sentence = scenario::without_secrets(std::move(sentence), spellings_);
 }
 
-void Masking::mask(Note& note) const { mask_all(note.subject, note.text, note.command); }
+void Masking::mask_command(std::string& command) const {
+  command = reader_ == Reader::people ? scenario::command_without_secrets(command, spellings_)
+                                      : scenario::concealed_options(command);
+}
+
+void Masking::mask(Note& note) const {
+  mask_all(note.subject, note.text);
+  note.command = scenario::command_without_secrets(note.command, spellings_);
+}
 
 void Masking::mask(WriteContext& context) const { mask(context.conclusion.notes); }
 
@@ -49,19 +58,23 @@ void Masking::mask(verdict::Change& change) const {
 void Masking::mask(Result& result) const {
   if (result.outcome.programs) mask(*result.outcome.programs);
   mask_all(result.judgement.expectations, result.judgement.reasons, result.scenario.caveats);
-  mask_names(result.command, result.program);
+  mask_names(result.program);
+  mask_command(result.command);
 }
 
 void Masking::mask(Missing& missing) const {
   mask(missing.why);
-  mask_names(missing.command, missing.scenario.name, missing.scenario.file);
+  mask_names(missing.scenario.name);
+  mask_command(missing.scenario.file);
+  mask_command(missing.command);
 }
 
 void Masking::mask(Results& results) const { mask_all(results.results, results.missing); }
 
 void Masking::mask(Check& check) const {
   mask_all(check.result, check.changes, check.told, check.reasons, check.gaps);
-  mask_names(check.against, check.show);
+  mask_command(check.against);
+  mask_command(check.show);
 }
 
 void Masking::mask(Checks& checks) const { mask_all(checks.all, checks.missing); }
@@ -79,7 +92,8 @@ void Masking::mask(Limit& limit) const { mask(limit.loss.notes); }
 
 void Masking::mask(record::Example& example) const {
   mask_all(example.text, example.thresholds, example.story, example.log);
-  mask_names(example.signature, example.same_as, example.repeat, example.why_known);
+  mask_names(example.signature, example.same_as, example.why_known);
+  mask_command(example.repeat);
 }
 
 /// Masks the keys that quote a program.
@@ -107,7 +121,8 @@ void Masking::mask(record::Record& record) const {
   mask(record.examples);
   mask_items(record.examples);
   mask_items(record.wanted);
-  mask_names(record.identity.program, record.identity.options);
+  if (reader_ == Reader::people) mask_command(record.identity.program);
+  mask_command(record.identity.options);
 }
 
 void Masking::mask(Tried& tried) const {
@@ -119,7 +134,8 @@ void Masking::mask(Tried& tried) const {
   for (record::Bug& bug : summary.bugs) mask_all(bug.example, bug.more_evidence);
   for (record::Gap& gap : summary.gaps) mask(gap.what);
   mask(summary.caveats);
-  mask_names(summary.identity.program);
+  if (reader_ == Reader::people) mask_command(summary.identity.program);
+  mask_command(summary.identity.options);
   if (tried.record) mask(*tried.record);
 }
 

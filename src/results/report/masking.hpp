@@ -12,7 +12,8 @@
 namespace hearsay::report {
 
 /// Puts "***" in the place of each secret in sentences and in quoted output. Programs read names, signatures
-/// and commands back, so those are masked only for people.
+/// and commands back, so those are masked only for people. For programs, a command has references to the
+/// secrets from --set.
 class Masking {
  public:
   Masking(const std::vector<std::string>& secrets, Reader reader);
@@ -27,6 +28,7 @@ class Masking {
 
  private:
   void mask(std::string& sentence) const;
+  void mask_command(std::string& command) const;
   void mask(Note& note) const;
   void mask(WriteContext& context) const;
   void mask(measure::Finding& finding) const;

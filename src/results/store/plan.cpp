@@ -12,6 +12,8 @@
 #include "base/check.hpp"
 #include "base/errors.hpp"
 #include "results/store/fields.hpp"
+#include "scenario/given_secrets.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::store {
 namespace {
@@ -127,9 +129,10 @@ void write_rows(Database& database, const Plan& plan, const Stored& stored) {
 }
 
 std::optional<std::string> difference(const Plan& stored, const Plan& asked) {
-  if (stored.scenario != asked.scenario) {
+  if (!scenario::differ_only_in_secrets(stored.scenario, asked.scenario)) {
     return fmt::format("its scenario has {} where this one has {}",
-                       shown(first_not_in(asked.scenario, stored.scenario)),
+                       scenario::without_secrets(shown(first_not_in(asked.scenario, stored.scenario)),
+                                                 scenario::secrets_in(stored.scenario)),
                        shown(first_not_in(stored.scenario, asked.scenario)));
   }
   if (stored.repeat != asked.repeat)

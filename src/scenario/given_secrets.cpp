@@ -1,0 +1,224 @@
+#include "scenario/given_secrets.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cstdlib>
+#include <mutex>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/secret_references.hpp"
+#include "scenario/secrets.hpp"
+#include "scenario/settings.hpp"
+#include "scenario/toml.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::scenario {
+namespace {
+
+struct SecretsOfProcess {
+  std::recursive_mutex mutex;
+  NamedSecrets all;
+};
+
+SecretsOfProcess& secrets_of_process() {
+  static SecretsOfProcess secrets;
+  return secrets;
+}
+
+std::string with_masked_references(std::string_view text) {
+  static const Pattern reference(R"(<secret:[^<>\s]+>)");
+  return reference.replaced(text, "***");
+}
+
+/// A value that may have a secret.
+struct Spot {
+  std::string key;
+  std::string text;
+  Node* node;
+  bool reaches_program;
+};
+
+void collect_spots(Node& node, const std::string& key, bool reaches, std::vector<Spot>& all) {
+  constexpr std::int64_t kLeastNumber = 100'000;  // A smaller one is rather a size or a count.
+  if (const Text* const text = node.as<Text>()) all.push_back({key, text->text, &node, reaches});
+  if (const auto* const number = node.as<std::int64_t>();
+      number != nullptr && reaches && *number >= kLeastNumber)
+    all.push_back({key, fmt::to_string(*number), &node, reaches});
+  if (auto* const array = std::get_if<Array>(&node.value)) {
+    std::string option;  // The word after it is its value.
+    for (Node& each : *array) {
+      collect_spots(each, option.starts_with('-') && option.find('=') == std::string::npos ? option : key,
+                    reaches, all);
+      option = each.as<Text>() == nullptr ? "" : each.as<Text>()->text;
+    }
+  }
+  if (auto* const table = std::get_if<Table>(&node.value))
+    for (Member& each : table->members)
+      if (reaches || each.key != "secrets")
+        collect_spots(each.node, each.key, reaches || is_for_program(each.key), all);
+}
+
+std::vector<Spot> spots_in(Table& tree) {
+  std::vector<Spot> all;
+  if (tree.find("nodes") == nullptr) return all;
+  for (const char* const key : kSectionsWithSecrets)
+    if (Member* const section = tree.find(key)) collect_spots(section->node, key, false, all);
+  return all;
+}
+
+std::vector<std::string> secrets_at(const Spot& spot) {
+  if (!spot.reaches_program) return {};
+  std::vector<std::string> all = secrets_in_variable(spot.key, with_masked_references(spot.text));
+  std::erase_if(all, [&](const std::string& each) { return spot.text.find(each) == std::string::npos; });
+  return all;
+}
+
+/// Whether a text has the placeholder of this value in the place of a secret, as in "--password {word}".
+bool is_used_as_secret(const Spot& value, const std::vector<Spot>& all) {
+  const std::string placeholder = '{' + value.key + '}';
+  return std::ranges::any_of(all, [&](Spot user) {
+    if (user.text.find(placeholder) == std::string::npos) return false;
+    for (std::size_t at = 0; (at = user.text.find(placeholder, at)) != std::string::npos;
+         at += value.text.size())
+      user.text.replace(at, placeholder.size(), value.text);
+    return std::ranges::count(secrets_at(user), value.text) > 0;
+  });
+}
+
+/// Names a new secret after its key: API_TOKEN, or DB_URL_SECRET for a part of the value.
+void name_secret(const Spot& spot, const std::string& secret, const Table& tree, NamedSecrets& named) {
+  for (const auto& [name, value] : named)
+    if (value == secret && can_name_secret(tree, name)) return;
+  std::string stem;
+  for (const unsigned char letter : spot.key)
+    if (!stem.empty() || std::isalpha(letter) != 0)
+      stem += std::isalnum(letter) != 0 ? static_cast<char>(std::toupper(letter)) : '_';
+  if (secret != spot.text || stem.empty()) stem += "_SECRET";
+  std::string name = stem;
+  for (int number = 2; named.contains(name) || !can_name_secret(tree, name); ++number)
+    name = fmt::format("{}_{}", stem, number);
+  named[name] = secret;
+}
+
+/// Returns whether the value had one of these secrets. A short one may also be an ordinary word, so it counts
+/// only as a whole value, or where it looks like a secret.
+bool conceal_spot(const Spot& spot, const Table& tree, NamedSecrets named) {
+  constexpr std::size_t kNoWord = 12;
+  std::erase_if(named, [&](const auto& each) {
+    const std::string& secret = each.second;
+    return spot.text.find(secret) == std::string::npos || !can_name_secret(tree, each.first) ||
+           (secret.size() < kNoWord && !(spot.reaches_program && secret == spot.text) &&
+            std::ranges::count(secrets_at(spot), secret) == 0);
+  });
+  if (named.empty()) return false;
+  if (spot.node->as<Text>() == nullptr) spot.node->value = Text{"", spot.node->where};
+  std::get<Text>(spot.node->value).text = with_references(spot.text, named);
+  return true;
+}
+
+/// Adds the secrets of the setting to `named`.
+std::string conceal_setting(const std::string& setting, NamedSecrets& named) {
+  static const Pattern part(R"([^.\s]+)");
+  const std::string key = setting.substr(0, setting.find('='));
+  const std::vector<std::string_view> path = part.all_in(key);
+  if (key == setting || path.empty() || std::ranges::count(kSectionsWithSecrets, path.front()) == 0)
+    return setting;
+  const std::string_view typed = after_space(std::string_view(setting).substr(key.size() + 1));
+  std::optional<Node> value = parse_value(typed, {});
+  if (!value) return setting;
+  const bool is_bare = value->as<Text>() != nullptr && value->as<Text>()->text == typed;
+  std::vector<Spot> spots;
+  collect_spots(*value, std::string(path.back()), std::ranges::any_of(path, is_for_program), spots);
+  bool has_secret = false;
+  for (const Spot& spot : spots) {
+    for (const std::string& secret : secrets_at(spot)) name_secret(spot, secret, {}, named);
+    has_secret |= conceal_spot(spot, {}, named);
+  }
+  return has_secret ? key + '=' + (is_bare ? value->as<Text>()->text : toml_value(*value)) : setting;
+}
+
+std::string conceal_options(std::string_view command, NamedSecrets& named) {
+  std::string text;
+  std::size_t done = 0;
+  const std::vector<PrintedWord> words = printed_words(command);
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    if (words[i - 1].text != "--set") continue;
+    text.append(command, done, words[i].begin - done)
+        .append(shell_word(conceal_setting(words[i].text, named)));
+    done = words[i].end;
+  }
+  return text.append(command, done);
+}
+
+}  // namespace
+
+NamedSecrets given_secrets() {
+  const std::scoped_lock lock(secrets_of_process().mutex);
+  return secrets_of_process().all;
+}
+
+void take_given_secrets(Table& tree) {
+  const std::vector<Spot> all = spots_in(tree);
+  const std::scoped_lock lock(secrets_of_process().mutex);
+  NamedSecrets& named = secrets_of_process().all;
+  for (const std::string& name : unlisted_references(tree))
+    unlisted_secret(name);  // These keep their values.
+  for (const Spot& spot : all) {
+    if (!is_setting(spot.node->where)) continue;
+    if (is_used_as_secret(spot, all)) name_secret(spot, spot.text, tree, named);
+    for (const std::string& secret : secrets_at(spot)) name_secret(spot, secret, tree, named);
+  }
+  for (const Spot& spot : all)
+    if (is_setting(spot.node->where)) conceal_spot(spot, tree, named);
+}
+
+std::optional<std::string> unlisted_secret(const std::string& name) {
+  const std::scoped_lock lock(secrets_of_process().mutex);
+  NamedSecrets& named = secrets_of_process().all;
+  if (const char* const inherited = std::getenv(name.c_str())) named.try_emplace(name, inherited);
+  return named.contains(name) ? std::optional(named.at(name)) : std::nullopt;
+}
+
+void conceal_commands(Table& tree) {
+  const NamedSecrets named = given_secrets();
+  if (named.empty()) return;
+  for (const Spot& spot : spots_in(tree))
+    if (spot.key == "command") conceal_spot(spot, tree, named);
+}
+
+std::string concealed_setting(const std::string& setting) {
+  NamedSecrets named = given_secrets();
+  return conceal_setting(setting, named);
+}
+
+std::string concealed_options(std::string_view command) {
+  NamedSecrets named = given_secrets();
+  return conceal_options(command, named);
+}
+
+std::string concealed_scenario(const std::string& toml, std::string_view options) try {
+  NamedSecrets named;
+  conceal_options(options, named);
+  if (named.empty()) return toml;
+  Table tree = parse_toml(toml, "");
+  bool has_secret = false;
+  for (const Spot& spot : spots_in(tree)) has_secret |= conceal_spot(spot, tree, named);
+  return has_secret ? to_readable_toml(tree) : toml;
+} catch (const InputError&) {
+  return toml;  // The command that runs it reports the damage.
+}
+
+bool differ_only_in_secrets(const std::string& one, const std::string& other) {
+  const auto stands_for = [](const std::string& saved, const std::string& plain) {
+    const std::string masked = with_masked_references(saved);
+    return masked != saved && (masked == "***" || is_masked_form(masked, plain));
+  };
+  return one == other || stands_for(one, other) || stands_for(other, one);
+}
+
+}  // namespace hearsay::scenario

@@ -1,0 +1,63 @@
+// A secret from --set reaches the nodes, but no file that users share.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "scenario/pattern.hpp"
+#include "tests/cli/lone_server.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class GivenSecret : public LoneServer {
+ protected:
+  static constexpr const char* kSet = "--set=nodes.env.API_TOKEN=made-up-Kq81";
+
+  static auto has_only_references() { return AllOf(HasSubstr("<secret:API_TOKEN>"), Not(HasSubstr("Kq8"))); }
+
+  /// Release 0.9 wrote the value.
+  void spell_out(const std::string& name) const {
+    folder_.write(name, scenario::Pattern("<secret:API_TOKEN>").replaced(file(name), "older-Kq80"));
+  }
+};
+
+TEST_F(GivenSecret, StaysOutOfABaseline_AndIsNoChangeToAnOldOne) {
+  ASSERT_EQ(here({"check", "lone.toml", "--repeat=2", kSet, "--update"}).exit_code, 0);
+  EXPECT_THAT(file("baseline.json"), has_only_references());
+  spell_out("baseline.json");
+  EXPECT_THAT(here({"check", "lone.toml", "--repeat=2", kSet}).out,
+              AllOf(HasSubstr("2 runs"), Not(HasSubstr("API_TOKEN was"))));
+  EXPECT_THAT(here({"check", "lone.toml", "--repeat=2"}).out, HasSubstr("API_TOKEN was ***"));
+}
+
+TEST_F(GivenSecret, IsSuppliedToAWrittenTest) {
+  here({"init", "--node=lone.toml", "--with=calm", "calm.toml", kSet, "--set=nodes.values.word=Kq82",
+        "--set=nodes.command=sh lone.sh --password {word} db://me:Kq83@host"});
+  EXPECT_THAT(file("calm.toml"), has_only_references());
+  EXPECT_THAT(here({"run", "calm.toml"}).err, HasSubstr("COMMAND_SECRET is missing"));
+  here({"run", "calm.toml", "--repeat=1", "--set=nodes.logs=logs", kSet},
+       {"WORD=first", "COMMAND_SECRET=second"});
+  EXPECT_THAT(file("logs/n0.log"), HasSubstr("has --password first db://me:second@host made-up-Kq81"));
+}
+
+TEST_F(GivenSecret, StaysOutOfNights_AlsoIfAnOldPartHasIt) {
+  here({"try", kSet, "--set=nodes.forbid=has.*made", "--runs=1", "--shard=1/1", "--store=part.json",
+        "lone.toml"});
+  EXPECT_THAT(file("part.json"), has_only_references());
+  spell_out("part.json");
+  EXPECT_EQ(here({"merge", "part.json", "--nights=nights.json"}).exit_code, 1);
+  EXPECT_THAT(file("nights.json"), has_only_references());
+}
+
+TEST_F(GivenSecret, IsMaskedInACommand_ButThePathOfTheScenarioIsNot) {
+  folder_.write("gossip-service.toml", file("lone.toml"));
+  here({"run", "gossip-service.toml", "--repeat=1", kSet, "--junit=r.xml"}, {"PROJECT_KEY=gossip-service"});
+  EXPECT_THAT(file("r.xml"), AllOf(HasSubstr("run gossip-service.toml"), Not(HasSubstr("Kq8"))));
+}
+
+}  // namespace
+}  // namespace hearsay::cli
