@@ -32,5 +32,21 @@ TEST(ProgramOfACommand, IsFoundBehindWrappers) {
   }
 }
 
+TEST(ProgramOfACommand, LosesItsInterpreterToAnExecutableInAnotherLanguage) {
+  const Folder folder;
+  for (const char* file : {"python3", "app.py", "old"})
+    std::filesystem::permissions(folder.write(file, ""), std::filesystem::perms::owner_all);
+  const std::string command = "A=1 exec './python3' -S app.py {peer}";
+  for (const auto& [text, interpreter] : {std::pair("#!/bin/sh\n", ""),
+                                          {"\177ELF", ""},
+                                          {"#!/usr/bin/env python3.11\n", "'./python3' -S "},
+                                          {"import os\n", "'./python3' -S "}}) {
+    const std::string old = folder.write("old", text);
+    EXPECT_EQ(
+        with_other_program(command, program_started_by(command, folder.path(""), {}), "old", folder.path("")),
+        "A=1 exec " + (interpreter + old) + " {peer}");
+  }
+}
+
 }  // namespace
 }  // namespace hearsay::cli

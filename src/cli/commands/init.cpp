@@ -18,6 +18,7 @@
 #include "cli/input/load.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/scenario_file.hpp"
+#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "cli/try/described.hpp"
 #include "cli/try/subject.hpp"
@@ -137,9 +138,11 @@ describing::DraftNames names_in_draft(const std::string& file) {
 Drafted text_for_compose(const std::string& compose, const std::string& file) {
   const scenario::Scenario scenario = load(std::vector{compose}, std::vector<std::string>()).front();
   runner::LocalRunner runner(1);
-  return describing::draft_for_compose(
-      runner, scenario, std::filesystem::proximate(compose, std::filesystem::absolute(file).parent_path()),
-      names_in_draft(file));
+  std::string path = compose.starts_with('/') && !is_in_working_folder(compose)
+                         ? compose
+                         : seen_from(file, compose).string();
+  if (path.starts_with("./")) path.erase(0, 2);
+  return describing::draft_for_compose(runner, scenario, path, names_in_draft(file));
 }
 
 /// Returns the file that gets the text. It is empty for a pipe or a terminal.
@@ -251,7 +254,10 @@ void add_init(CLI::App& app, int&) {
   command.add_option("--seed", options->seed, "The seed of the scenario; it also chooses the random faults")
       ->needs(node);
   for (CLI::Option* option : options->subject.add_to(command)) option->needs(node);
-  command.callback([options] { init(*options); });
+  command.callback([options] {
+    init(*options);
+    if (options->name != "-") tell_of_given_secrets();
+  });
 }
 
 }  // namespace hearsay::cli

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <cstdlib>
+#include <fstream>
 #include <map>
 
 #include <span>
@@ -157,6 +158,21 @@ class ProgramFinder {
   Rank rank_ = Rank::tool;
 };
 
+/// Whether an executable file is not written for the interpreter of `own`.
+bool has_other_language(const std::filesystem::path& file, const StartedProgram& own) {
+  static const Pattern in_first_line(
+      R"(^#![ \t]*(?:\S*/env[ \t]+(?:(?:-\S+|\S+=\S*)[ \t]+)*)?(?:\S*/)?([A-Za-z]+))");
+  static const Pattern without_version("^[a-z]+");
+  std::string head(256, '\0');
+  std::ifstream(file, std::ios::binary).read(head.data(), std::ssize(head));
+  if (head.starts_with("\177ELF")) return true;
+  const std::string ours(without_version.first_in(own.program.path.filename().string()));
+  const std::string_view theirs = in_first_line.first_in(head);
+  if (ours.ends_with("sh")) return !theirs.empty() && theirs != ours && theirs != "sh";
+  if (file.has_extension() && file.extension() == own.script.path.extension()) return false;
+  return theirs.empty() ? file.extension() == ".sh" : theirs != ours;
+}
+
 }  // namespace
 
 std::filesystem::path installed_file(const std::string& program) {
@@ -182,7 +198,9 @@ std::string with_other_program(std::string command, const StartedProgram& own, c
   const bool is_script = !own.script.name.empty() && asked.script.name.empty();
   const auto part = is_script ? &StartedProgram::script : &StartedProgram::program;
   const bool is_on_path = !is_script && !asked.program.path.empty() && other.find('/') == std::string::npos;
-  const fs::path file = fs::path(folder) / other;
+  fs::path file = fs::path(folder) / other;
+  if (is_script && !is_plain_file(file)) file = asked.program.path;
+  const bool runs_alone = is_script && access(file.c_str(), X_OK) == 0 && has_other_language(file, own);
   const std::string path = !is_on_path && is_plain_file(file) ? fs::absolute(file).string() : other;
   const auto is_own = [&](const std::string& name) {
     std::error_code error;
@@ -193,21 +211,32 @@ std::string with_other_program(std::string command, const StartedProgram& own, c
   };
   const std::string written = ' ' + command + ' ';
   const auto words = word.all_in(written);
+  // Returns where a word of the command begins and ends, with its quotes.
+  const auto place_of = [&](std::string_view each) {
+    const auto at = static_cast<std::size_t>(each.data() - written.data()) - 1;
+    const bool has_quotes =
+        written[at] == written[at + each.size() + 1] && (written[at] == '"' || written[at] == '\'');
+    return has_quotes ? std::pair(at - 1, at + each.size() + 1) : std::pair(at, at + each.size());
+  };
+  const auto is_interpreter = [&](std::string_view each) {
+    return each == own.program.name || started_by(std::string(each)).program.name == own.program.name;
+  };
   bool has_changed = false;
   for (std::size_t i = words.size(); i-- > 0;) {
-    const auto at = static_cast<std::size_t>(words[i].data() - written.data()) - 1;
-    const std::size_t quotes =
-        written[at] == written[at + words[i].size() + 1] && (written[at] == '"' || written[at] == '\'') ? 1
-                                                                                                        : 0;
-    const std::string before = command.substr(0, at - quotes);
+    const std::size_t end = place_of(words[i]).second;
+    const std::string before = command.substr(0, place_of(words[i]).first);
     // An argument may have the program's name, too.
     if (!is_own(std::string(words[i])) ||
         (started_by(before.substr(before.find_last_of(";&|()\n") + 1) + shell_word(path)).*part).name != path)
       continue;
-    command.replace(at - quotes, words[i].size() + 2 * quotes, shell_word(path));
+    while (runs_alone && !is_interpreter(words[i]))
+      if (i-- == 0) return shell_word(path);
+    const std::size_t begin = place_of(words[i]).first;
+    command.replace(begin, end - begin, shell_word(path));
     has_changed = true;
   }
-  return has_changed ? command : "";
+  if (has_changed) return command;
+  return runs_alone && started_by(command) == own ? shell_word(path) : "";
 }
 
 }  // namespace hearsay::cli

@@ -32,7 +32,8 @@ StartedProgram program_started_by(const std::string& command, const std::string&
                                   const std::vector<std::string>& variables);
 
 /// Returns a command that starts `other` wherever `command` starts the program `own`, or its script. It is
-/// empty if the command nowhere names that file.
+/// empty if the command nowhere names that file. An executable in another language also replaces the
+/// interpreter.
 std::string with_other_program(std::string command, const StartedProgram& own, const std::string& other,
                                const std::string& folder);
 

@@ -6,6 +6,7 @@
 #include "base/replace_file.hpp"
 #include "base/unicode.hpp"
 #include "results/report/table.hpp"
+#include "scenario/load.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -15,17 +16,34 @@ bool is_taken(const std::filesystem::path& path) {
   return std::filesystem::exists(std::filesystem::symlink_status(path, error));
 }
 
+std::filesystem::path seen_from(const std::filesystem::path& test, const std::filesystem::path& file) {
+  namespace fs = std::filesystem;
+  const fs::path from = fs::absolute(test).parent_path();
+  const fs::path to = fs::absolute(file).parent_path();
+  const fs::path way = to.lexically_normal().lexically_relative(from.lexically_normal());
+  if (std::error_code error; fs::equivalent(from / way, to, error)) return way / file.filename();
+  // After a linked folder, ".." leads elsewhere.
+  return fs::proximate(fs::current_path(), from) /
+         (file.is_absolute() ? file.lexically_relative(fs::current_path()) : file);
+}
+
 std::string line_of_extends(const std::string& description, const std::filesystem::path& test) {
   if (description.empty()) return "";
+  const bool is_installed = scenario::is_program(description) && !scenario::is_yaml(description) &&
+                            (description.starts_with('/') || description.find('/') == std::string::npos);
   std::string name = description;
-  if (std::error_code error; std::filesystem::is_regular_file(description, error)) {
-    const std::filesystem::path whole = std::filesystem::absolute(description);
-    name = test.empty() ? whole
-                        : std::filesystem::proximate(whole.parent_path(),
-                                                     std::filesystem::absolute(test).parent_path()) /
-                              whole.filename();
-  }
+  if (std::error_code error;
+      !test.empty() && !is_installed && std::filesystem::is_regular_file(description, error))
+    name = seen_from(test, description);
   return fmt::format("extends = {}\n", scenario::toml_string(name));
+}
+
+bool is_in_working_folder(const std::filesystem::path& path) {
+  return !std::filesystem::absolute(path)
+              .lexically_normal()
+              .lexically_relative(std::filesystem::current_path())
+              .string()
+              .starts_with("../");
 }
 
 std::string as_comment(const std::string& sentence) {

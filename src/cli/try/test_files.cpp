@@ -22,6 +22,7 @@
 #include "results/report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/toml.hpp"
 
 namespace hearsay::cli {
@@ -60,6 +61,46 @@ std::string overview_of(const questions::StandardSuite& suite) {
   return text;
 }
 
+/// Removes the files and folders that it has made, unless they are kept.
+class NewFiles {
+ public:
+  NewFiles() = default;
+  NewFiles(const NewFiles&) = delete;
+  NewFiles& operator=(const NewFiles&) = delete;
+  ~NewFiles() {
+    for (std::error_code ignored; !made_.empty(); made_.pop_back())
+      std::filesystem::remove(made_.back(), ignored);
+  }
+
+  static void need_free(const std::filesystem::path& path) {
+    if (is_taken(path))
+      throw InputError(path.string() + ": cannot be created: it exists already; give another folder");
+  }
+
+  void make_folder(const std::filesystem::path& folder) {
+    std::filesystem::path path;
+    for (const std::filesystem::path& part : folder) {
+      path /= part;
+      std::error_code error;
+      if (std::filesystem::create_directories(path, error)) made_.push_back(path);
+      if (error)
+        throw InputError(
+            fmt::format("{}: cannot be created as a folder: {}", folder.string(), error.message()));
+    }
+  }
+
+  void write(const std::filesystem::path& path, const std::string& text) {
+    need_free(path);
+    made_.push_back(path);
+    write_scenario(path, text);
+  }
+
+  void keep() { made_.clear(); }
+
+ private:
+  std::vector<std::filesystem::path> made_;
+};
+
 }  // namespace
 
 TestFiles::TestFiles(const std::string& command, const questions::Subject& subject)
@@ -70,19 +111,27 @@ TestFiles::TestFiles(const std::string& command, const questions::Subject& subje
 std::string TestFiles::text_of(const questions::Row& row, const std::filesystem::path& path) const {
   std::string whole = questions::toml_of(row, subject_);
   if (!description_) return whole;
-  return as_comment(row.about) + line_of_extends(name_, path) +
+  const bool is_absolute = name_.starts_with('/');
+  // No relative path is right wherever a pipe may lead. But a copy of a compose file would pin today's
+  // images.
+  if (path.empty() && !is_absolute && name_.find_first_of("./") != std::string::npos &&
+      !scenario::has_containers(description_->programs))
+    return whole + '\n' +
+           as_comment(fmt::format("This test has a copy of the description of {}. If `init` gets the name of "
+                                  "a file, the test follows later changes.",
+                                  name_));
+  const bool move_together =
+      !path.empty() && (!is_absolute || (is_in_working_folder(name_) && is_in_working_folder(path)));
+  return as_comment(row.about) + line_of_extends(name_, move_together ? path : "") +
          questions::keys_beyond(*description_, {.rest = scenario::parse_toml(whole, row.name)},
                                 subject_.command);
 }
 
 void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::uint64_t seed) const {
   for (const questions::Row& row : questions::standard_rows(subject_, seed))
-    if (const std::filesystem::path path = folder / file_of_test(row); is_taken(path))
-      throw InputError(path.string() + ": cannot be created: it exists already; give another folder");
-  std::error_code error;
-  std::filesystem::create_directories(folder, error);
-  if (error)
-    throw InputError(fmt::format("{}: cannot be created as a folder: {}", folder.string(), error.message()));
+    NewFiles::need_free(folder / file_of_test(row));
+  NewFiles files;
+  files.make_folder(folder);
 
   runner::LocalRunner runner(1);
   const questions::StandardSuite suite = questions::standard_suite(runner, subject_, seed, progress_line());
@@ -91,9 +140,10 @@ void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::u
   for (const questions::StandardTest& test : suite.tests) {
     if (!test.row.why_not.empty()) continue;
     const std::filesystem::path path = folder / file_of_test(test.row);
-    write_scenario(path, text_of(test.row, path));
+    files.write(path, text_of(test.row, path));
     ++written;
   }
+  if (written > 0) files.keep();
   print(overview_of(suite));
   if (written == 0) throw CannotRun("no scenario applies to this program, so nothing was written");
   print(

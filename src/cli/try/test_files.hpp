@@ -18,7 +18,8 @@ class TestFiles {
   /// `path` is where the file will be. It is empty if that is not known.
   std::string text_of(const questions::Row& row, const std::filesystem::path& path) const;
 
-  /// Measures the program, writes the standard suite, and tells what to do next. It replaces no file.
+  /// Measures the program, writes the standard suite, and tells what to do next. It replaces no file, and
+  /// writes all files or none.
   void write_standard_suite(const std::filesystem::path& folder, std::uint64_t seed) const;
 
  private:
