@@ -18,6 +18,7 @@
 #include <system_error>
 
 #include "base/errors.hpp"
+#include "base/new_process.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -93,6 +94,7 @@ void isolate_worker(int socket, rlim_t max_mapped_bytes) {
 [[noreturn]] void answer_calls(const std::function<WorkerMessage(const WorkerMessage&)>& handle,
                                Duration limit) try {
   const itimerval timer = {.it_interval = {}, .it_value = {limit / kSecond, limit % kSecond}};
+  send_message(STDIN_FILENO, {});
   while (const std::optional<WorkerMessage> request = receive_message(STDIN_FILENO))
     if (setitimer(ITIMER_PROF, &timer, nullptr) != 0 || !send_message(STDIN_FILENO, handle(*request))) break;
   _exit(0);
@@ -110,6 +112,7 @@ WorkerProcess::WorkerProcess(const std::function<Message(const Message&)>& handl
   const rlim_t max_mapped_bytes = mapped_bytes() + limits.memory_bytes;
   std::array<int, 2> sockets = {};
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets.data()) != 0) refuse_worker(errno);
+  const std::scoped_lock lock(new_process());
   child_ = fork();
   if (child_ == 0) {
     isolate_worker(sockets[1], max_mapped_bytes);
@@ -118,7 +121,10 @@ WorkerProcess::WorkerProcess(const std::function<Message(const Message&)>& handl
   const int error = errno;
   socket_ = sockets[0];
   close(sockets[1]);
-  if (child_ > 0) return;
+  if (child_ > 0) {
+    receive_message(socket_);  // The child has closed our files.
+    return;
+  }
   close(socket_);
   refuse_worker(error);
 }

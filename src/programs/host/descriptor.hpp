@@ -6,14 +6,9 @@
 #include <string>
 #include <utility>
 
-namespace hearsay::host {
+#include "base/new_process.hpp"
 
-/// A new process has all open files of this one for a moment. Lock this to start a process, or to close a
-/// file so that its other side sees that at once.
-inline std::mutex& new_process() {
-  static std::mutex mutex;
-  return mutex;
-}
+namespace hearsay::host {
 
 /// A file descriptor of this process. The destructor closes it.
 class Descriptor {
