@@ -18,7 +18,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-std::string why() { return std::generic_category().message(errno); }
+std::error_code last_error() { return {errno, std::generic_category()}; }
 
 /// Follows symbolic links to their end, even if there is no file.
 fs::path end_of_links(fs::path path) {
@@ -42,7 +42,7 @@ class Replacement {
         descriptor_ = open(name, O_CREAT | O_EXCL | kHow, kMode);
         return descriptor_ >= 0;
       });
-    if (descriptor_ < 0) error_ = why();
+    if (descriptor_ < 0) error_ = last_error();
   }
   ~Replacement() {
     if (descriptor_ >= 0) close(descriptor_);
@@ -52,7 +52,7 @@ class Replacement {
   Replacement& operator=(const Replacement&) = delete;
 
   /// Why the new file could not be made; empty: it was made.
-  const std::string& error() const { return error_; }
+  std::error_code error() const { return error_; }
 
   /// Writes `text` and replaces the old file. Returns false and sets errno if the old file stays.
   bool take(std::string_view text) {
@@ -112,19 +112,27 @@ class Replacement {
   fs::path target_;
   fs::path folder_ = ".";
   std::string name_;  // empty: it has none
-  std::string error_;
+  std::error_code error_;
   int descriptor_ = -1;
 };
 
 }  // namespace
 
-std::string replace_file(const std::string& path, std::string_view text) {
+std::error_code try_replace_file(const std::string& path, std::string_view text) {
   Replacement replacement(path);
-  if (!replacement.error().empty()) return replacement.error();
-  return replacement.take(text) ? "" : why();
+  if (replacement.error()) return replacement.error();
+  return replacement.take(text) ? std::error_code() : last_error();
 }
 
-std::string why_not_replaceable(const std::string& path) { return Replacement(path).error(); }
+std::string replace_file(const std::string& path, std::string_view text) {
+  const std::error_code error = try_replace_file(path, text);
+  return error ? error.message() : "";
+}
+
+std::string why_not_replaceable(const std::string& path) {
+  const std::error_code error = Replacement(path).error();
+  return error ? error.message() : "";
+}
 
 FolderLock::FolderLock(const std::string& path) {
   const fs::path folder = end_of_links(path).parent_path();

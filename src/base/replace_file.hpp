@@ -2,6 +2,7 @@
 
 #include <string>
 #include <string_view>
+#include <system_error>
 
 namespace hearsay {
 
@@ -9,6 +10,9 @@ namespace hearsay {
 /// text. A symbolic link stays a link, and the file keeps its mode. Returns why the file cannot be written;
 /// empty: it is written.
 std::string replace_file(const std::string& path, std::string_view text);
+
+/// The same, for a caller that acts on the kind of error.
+std::error_code try_replace_file(const std::string& path, std::string_view text);
 
 /// Why `replace_file` could not write a file there; empty: it could. Nothing is changed.
 std::string why_not_replaceable(const std::string& path);

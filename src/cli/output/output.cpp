@@ -72,16 +72,16 @@ bool is_or_gets_regular(const std::string& name) {
 }
 
 /// A file that is mounted into a container, or is in another user's folder, can be written but not replaced.
-bool forbids_only_replacing(const std::string& why_not) {
-  return std::ranges::any_of(std::array{EBUSY, EACCES, EPERM, EROFS},
-                             [&](int error) { return why_not == std::generic_category().message(error); });
+bool forbids_only_replacing(std::error_code error) {
+  return std::ranges::count(std::array{EBUSY, EACCES, EPERM, EROFS}, error.value()) > 0;
 }
 
 /// Returns why the file could not be written; empty: it was. Where its folder allows that, a regular file is
 /// replaced whole or not at all.
 std::string write_file(const std::string& name, const std::string& text) {
   if (is_or_gets_regular(name))
-    if (std::string why_not = replace_file(name, text); !forbids_only_replacing(why_not)) return why_not;
+    if (const std::error_code error = try_replace_file(name, text); !forbids_only_replacing(error))
+      return error ? error.message() : "";
   const File file = open_to_write(name);
   const bool written = file != nullptr &&
                        std::fwrite(text.data(), 1, text.size(), file.get()) == text.size() &&
