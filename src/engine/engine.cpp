@@ -122,7 +122,7 @@ void Engine::remind() {
 /// machine would fall further behind in each step, and would never serve its sockets.
 void Engine::set(const Event& timer) {
   if (timer.at > now_) return queue_.push(timer);
-  if (timer.at == now_ || !has_sockets_) return rung_timers_.push_back(timer);
+  if (timer.at >= now_ - transfer_time_ || !has_sockets_) return rung_timers_.push_back(timer);
   Event late = timer;
   late.at = now_;
   late.travel = static_cast<std::uint32_t>(std::min<Duration>(now_ - timer.at, UINT32_MAX));
@@ -156,6 +156,7 @@ void Engine::ring(const Event& timer) {
   } else {
     cause.name = downs_[timer.node];  // after a restart, rounds count from 1 again
   }
+  transfer_time_ = std::min(transfer_time_, now_ - cause.at);
   ActingNode node(*this, cause);
   protocol_->timer(node, timer.what, timer.number);
 }

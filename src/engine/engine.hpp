@@ -6,6 +6,7 @@
 //
 // Read message.cpp first: it is the life of a message, from top to bottom.
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -93,8 +94,9 @@ class Engine final : private faults::NodeControl {
   const Reply& reply() const { return reply_; }
 
   /// A node now handles a request. It acts on `body`, whatever the message was sent with, and rejects a
-  /// request without a valid one. Afterwards, `reply` has the response. The timers that the node sets for new
-  /// versions count from `transfer_time` before `now`.
+  /// request without a valid one. Afterwards, `reply` has the response.
+  ///
+  /// The timers and links that follow make up for `transfer_time`, so the machine's share does not add up.
   void receive_request(Tick now, Event request, std::optional<protocol::Payload> body,
                        Duration transfer_time = 0);
 
@@ -182,6 +184,7 @@ class Engine final : private faults::NodeControl {
   void decide(const Event* question = nullptr);
   void note_sent(const Batch& batch);
   void leave(Batch& batch, const Event* question = nullptr);
+  Tick due_after(Duration delay) const { return now_ + std::max<Duration>(delay - transfer_time_, 0); }
   Event& add_message(Tick due, bool is_answer);
   void leave_late(Batch& held);
   void arrive(const Event& message);

@@ -103,13 +103,14 @@ void Engine::leave(Batch& batch, const Event* question) {
     if (!goes_on && !cut) continue;
     payloads_.use(batch.what());
     if (goes_on && (marks & kHeldBack) != 0) continue;
-    Event& message = add_message(now_ + batch.delay()[i], question != nullptr);
-    message = {.at = now_ + batch.delay()[i],
+    const Tick due = due_after(batch.delay()[i]);
+    Event& message = add_message(due, question != nullptr);
+    message = {.at = due,
                .node = batch.to()[i],
                .from = batch.from()[i],
                .what = batch.what(),
                .number = question != nullptr ? question->number : batch.drawn()[i],
-               .travel = batch.delay()[i],
+               .travel = static_cast<std::uint32_t>(due - now_),
                .downs = static_cast<std::uint16_t>(downs),
                .kind = Event::Kind::message,
                .garbled = (marks & kGarbled) != 0,
@@ -217,15 +218,16 @@ void Engine::answer_freely(const Event& question, Content what) {
   reply_.heard = latency.has_value();
   if (!latency) return;
   payloads_.use(what);
-  add_message(now_ + *latency, true) = {.at = now_ + *latency,
-                                        .node = question.from,
-                                        .from = question.node,
-                                        .what = what,
-                                        .number = question.number,
-                                        .downs = question.downs,
-                                        .kind = Event::Kind::message,
-                                        .is_answer = true,
-                                        .is_free = true};
+  const Tick due = due_after(*latency);
+  add_message(due, true) = {.at = due,
+                            .node = question.from,
+                            .from = question.node,
+                            .what = what,
+                            .number = question.number,
+                            .downs = question.downs,
+                            .kind = Event::Kind::message,
+                            .is_answer = true,
+                            .is_free = true};
 }
 
 // ---- 5. The ledger notes what the nodes learned. Then they hear the answers to what they sent.

@@ -167,7 +167,7 @@ TEST_F(LiveRun, OneExchangeRepairsThirtyThousandVersions) {
     write_scenario(
         "cluster.nodes = 2\ngossip = { protocol = 'anti-entropy', fanout = 2, interval = '100ms', timing = "
         "'aligned', direction = '" +
-        direction + "' }\npublish = { versions = 30000, interval = '1us', entries = 1, writers = 0 }");
+        direction + "' }\npublish = { versions = 30000, interval = '1us', entries = 2, writers = 0 }");
     const nlohmann::json repaired = result();
     EXPECT_EQ(repaired["versions"]["committed"], 30'000) << direction;
     EXPECT_GT(repaired["messages"]["bytes"], 2 << 20);

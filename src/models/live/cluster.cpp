@@ -96,7 +96,7 @@ void Cluster::run_until_done() {
     client_.start_transfers();
     const bool has_room = read_responses();  // A node that is down refuses at once.
     if (wall_time() >= next_report_) report_progress();
-    if (interrupted_ || engine_.done() || event_time() - kSlack > engine_.end()) break;
+    if (interrupted_ || engine_.done() || event_time() >= last_instant() + kSlack) break;
     if (has_room)
       loop_.turn(0);
     else
@@ -109,7 +109,7 @@ void Cluster::run_until_done() {
 void Cluster::apply_due_events() {
   for (const Tick until = wall_time() + kMaxBatchTime; wall_time() < until;) {
     const Tick clock = now();
-    if (taken_.empty()) taken_ = engine_.take(clock);
+    if (taken_.empty()) taken_ = engine_.take(std::min(clock, last_instant()));
     if (taken_.empty() || must_wait(taken_)) return;
     const std::span<engine::Event> due = std::exchange(taken_, {});
     const Tick at = clock_waits_ ? std::max(due.front().at, engine_.now()) : clock;
@@ -232,12 +232,17 @@ Tick Cluster::wall_time() const {
   return (std::chrono::steady_clock::now() - started_) / std::chrono::microseconds(1);
 }
 
-Tick Cluster::next_event() const { return taken_.empty() ? engine_.next() : taken_.front().at; }
+/// No later event happens, however late the loop wakes. A deadline passes one tick after its time.
+Tick Cluster::last_instant() const { return std::min(engine_.end(), kNever - 3 * kSlack) + 1; }
 
-/// The run lasts kSlack beyond the engine's end, so that all requests that were due by then arrive.
+Tick Cluster::next_event() const {
+  const Tick next = taken_.empty() ? engine_.next() : taken_.front().at;
+  return next <= last_instant() ? next : kNever;
+}
+
+/// The run lasts kSlack beyond its last instant, so that all requests that were due before arrive.
 Tick Cluster::next_timer() const {
-  const Tick next = std::min(next_event(), deferred_.next());
-  return next - kSlack > engine_.end() ? engine_.end() + kSlack + 1 : next;
+  return std::min({next_event(), deferred_.next(), last_instant() + kSlack});
 }
 
 Tick Cluster::now() {

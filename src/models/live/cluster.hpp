@@ -82,6 +82,7 @@ class Cluster final : private NodeHandler {
   void check_descriptor_limit() const;
   void check_accounts();
   Tick wall_time() const;
+  Tick last_instant() const;
   Tick next_event() const;
   Tick next_timer() const;
   Tick now();
