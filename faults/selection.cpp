@@ -121,7 +121,12 @@ void Selection::keep_apart(Selection& yielding, Selection& other) {
 
 Ends::Ends(const Context& context)
     : from(context.rule.from, context, "from"), to(context.rule.to, context, "to") {
-  Selection::keep_apart(from, to);
+  const auto is_one_node = [](const scenario::Selector& end) {
+    return end.groups.empty() && end.ranges.size() == 1 && end.ranges[0].first == end.ranges[0].last;
+  };
+  const scenario::Fault& rule = context.rule;
+  if ((rule.from.random() && rule.to.random()) || is_one_node(rule.from) || is_one_node(rule.to))
+    Selection::keep_apart(from, to);
 }
 
 std::vector<NodeId> Selection::substitutes(std::uint64_t opening) {

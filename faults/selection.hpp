@@ -61,7 +61,8 @@ class Selection {
   std::uint64_t resolved_;  // the opening that `chosen_` belongs to
 };
 
-/// The senders and the receivers of a fault on messages. Random ones are kept apart from the other end.
+/// The senders and the receivers of a fault on messages. A random end avoids the other one, if that is random
+/// or a single node. A wider fixed end leaves links to hit anyway.
 struct Ends {
   explicit Ends(const Context& context);
 

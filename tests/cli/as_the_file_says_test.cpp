@@ -79,6 +79,14 @@ TEST_F(AsTheFileSays, TheRandomEndsOfAFaultDifferAndAreNamed) {
   }
 }
 
+TEST_F(AsTheFileSays, ARandomEndMayLieWithinAWideFixedOne) {
+  const std::string fault = "{ kind = 'drop', probability = 1, from = { count = 1 }";
+  const std::string alone = told_of(fault + " }");
+  const std::string sender = alone.substr(alone.find("from node "), 11);
+  for (const char* const to : {", to = '0..4' }", ", to = '1..5' }"})
+    EXPECT_THAT(told_of(fault + to), HasSubstr(sender));
+}
+
 // Three fragments arrive with a probability of 0.8 * 0.8 * 0.8. Both bounds are four standard deviations.
 TEST_F(AsTheFileSays, ALargeDatagramIsLostWithAnyFragment_AndTheLossReadsAsSet) {
   const Ended ended = python(R"(s = socket(type=SOCK_DGRAM); s.bind(me); s.setblocking(False); wait(5)
