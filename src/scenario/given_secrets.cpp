@@ -106,13 +106,16 @@ void name_secret(const Spot& spot, const std::string& secret, const Table& tree,
 }
 
 /// Returns whether the value had one of these secrets. A short one may also be an ordinary word, so it counts
-/// only as a whole value, or where it looks like a secret.
+/// only as a whole value, as a whole word with a digit, or where it looks like a secret.
 bool conceal_spot(const Spot& spot, const Table& tree, NamedSecrets named) {
   constexpr std::size_t kNoWord = 12;
   std::erase_if(named, [&](const auto& each) {
     const std::string& secret = each.second;
+    const bool is_whole =
+        secret == spot.text || (secret.find_first_of("0123456789") != std::string::npos &&
+                                (' ' + spot.text + ' ').find(' ' + secret + ' ') != std::string::npos);
     return spot.text.find(secret) == std::string::npos || !can_name_secret(tree, each.first) ||
-           (secret.size() < kNoWord && !(spot.reaches_program && secret == spot.text) &&
+           (secret.size() < kNoWord && !(spot.reaches_program && is_whole) &&
             std::ranges::count(secrets_at(spot), secret) == 0);
   });
   if (named.empty()) return false;

@@ -36,7 +36,7 @@ class SecretFinder {
   /// parts between them count.
   void add(std::string_view value, std::size_t least = kLeastSecret) {
     static const Pattern harmless(
-        R"((?i:^(?:true|false|none|null|enabled|disabled|bearer|basic|pass|fail|failure|error|name|message)$)|^\.{0,2}/[a-z\d_./{}-]*$|^--?[a-z-]+(?:=|$)|^\$(?:[A-Z_]+$|[{(]))");
+        R"((?i:^(?:true|false|none|null|enabled|disabled|bearer|basic|pass|fail|failure|error|name|message)$)|^\.{0,2}/[a-z\d_./{}-]*$|^[a-z][a-z\d_/-]*/[a-z\d_{}-]+\.[a-z]{2,4}$|^--?[a-z-]+(?:=|$)|^\$(?:[A-Z_]+$|[{(]))");
     static const Pattern placeholder(R"(\{\w+(?:[:(+].*)?\})");
     value = trimmed(value);
     if (harmless.is_in(value) || value.starts_with("{dir}") || value.starts_with("{here}")) return;

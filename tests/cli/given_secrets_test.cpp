@@ -44,6 +44,18 @@ TEST_F(GivenSecret, IsSuppliedToAWrittenTest) {
   EXPECT_THAT(file("logs/n0.log"), HasSubstr("has --password first db://me:second@host made-up-Kq81"));
 }
 
+TEST_F(GivenSecret, IsFoundInAnotherSetting_AndIsNoRelativePath) {
+  here({"init", "--node=lone.toml", "--with=calm", "calm.toml", "--set=nodes.env.API_TOKEN=made-Kq81",
+        "--set=nodes.command=sh lone.sh -a made-Kq81", "--set=nodes.env.TLS_KEY=certs/node.key"});
+  EXPECT_THAT(file("calm.toml"), AllOf(has_only_references(), HasSubstr("certs/node.key")));
+}
+
+TEST_F(GivenSecret, IsNotComparedByAResumedSweep_WhichSaysSo) {
+  const auto sweep = [&] { return here({"sweep", "lone.toml", "--loss=0,10%", "--repeat=1", kSet}).out; };
+  EXPECT_THAT(sweep(), Not(HasSubstr("does not keep the secret")));
+  EXPECT_THAT(sweep(), HasSubstr("does not keep the secret API_TOKEN"));
+}
+
 TEST_F(GivenSecret, StaysOutOfNights_AlsoIfAnOldPartHasIt) {
   here({"try", kSet, "--set=nodes.forbid=has.*made", "--runs=1", "--shard=1/1", "--store=part.json",
         "lone.toml"});

@@ -304,6 +304,12 @@ int sweep(const SweepOptions& options, const std::string& program) {
   if (store.finished() > 0)
     options.rows.outputs.say(fmt::format("{} of {} rows were measured before{}\n", store.finished(),
                                          rows.size(), unknown_program(rows, options)));
+  for (const auto& [name, value] : scenario::given_secrets())
+    if (store.finished() > 0)
+      options.rows.outputs.say_line(
+          fmt::format("warning: the store does not keep the secret {}, so those rows may have had another "
+                      "value. If that matters, use another --store.",
+                      name));
   for (const std::string& line : other_origins(store, program)) options.rows.outputs.say_line(line);
   const std::optional<std::string> told = keep_presets_of(store.plan(), rows);
   if (told) options.rows.outputs.say_line(*told);
