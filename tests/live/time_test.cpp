@@ -52,11 +52,10 @@ class Stopwatch final : public engine::Observer {
 TEST(Delay, NoMessageArrivesBeforeItsDelay) {
   const scenario::Scenario scenario = scenario_of(delayed_by("60ms"));
   Stopwatch stopwatch;
-  const measure::Outcome outcome = run(scenario, stopwatch);
+  const measure::Outcome outcome = Cluster(scenario, stopwatch, ClockMode::wall).run();
   EXPECT_EQ(stopwatch.learnings, 50);
-  // The delay counts from the instant at which the message was due, up to the slack before `published` was
-  // told.
-  EXPECT_GE(stopwatch.shortest, milliseconds(58));
+  // The delay counts from the instant at which the message was judged, just before `published` was told.
+  EXPECT_GE(stopwatch.shortest, milliseconds(59));
   for (const measure::VersionRecord& version : outcome.versions)
     EXPECT_GE(version.latency(), 60 * kMillisecond);
 }

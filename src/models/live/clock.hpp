@@ -12,6 +12,9 @@ namespace hearsay::live {
 
 inline constexpr Duration kSlack = kMillisecond;
 
+/// A burst of messages stops the clock on an idle machine, too. The clock makes up for so much of that.
+inline constexpr Duration kMaxMakeUp = 20 * kMillisecond;
+
 class ScenarioClock {
  public:
   /// Returns the scenario time. `wall` is the wall time since the start. `oldest_due` is when the oldest
@@ -21,8 +24,11 @@ class ScenarioClock {
   /// Jumps ahead to `at`, unless the clock has passed it.
   void skip_to(Tick at);
 
-  /// How long the clock has stood still.
-  Duration waited() const { return waited_; }
+  /// Nothing is to be done before `idle_until`. Skips as much of that time as the clock has lately waited.
+  void make_up_for_wait(Tick idle_until);
+
+  /// How long the clock has stood still, less what it has made up for.
+  Duration waited() const { return waited_ - made_up_; }
 
   /// The wall time from the instant `due` to the last `advance`, for work that is still unfinished.
   Duration lag(Tick due) const;
@@ -36,6 +42,8 @@ class ScenarioClock {
   Tick wall_ = 0;
   Tick now_ = 0;
   Duration waited_ = 0;
+  Duration made_up_ = 0;
+  Duration to_make_up_ = 0;
   std::deque<Stop> stops_;  // those within the last kSlack, in order
 };
 

@@ -170,6 +170,7 @@ void Cluster::stop_node(NodeId node) {
 void Cluster::sleep() {
   const Tick timer = next_timer();
   const Tick transfer = clock_waits_ ? client_.oldest_due() : kNever;
+  if (transfer == kNever) clock_.make_up_for_wait(timer);
   if (skips_idle_time_ && transfer == kNever) clock_.skip_to(timer);
   const Duration until_timer = timer - now();
   const Duration until_report = next_report_ - wall_time();
