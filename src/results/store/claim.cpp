@@ -86,6 +86,7 @@ Claim::Claim(const std::string& path)
   if (fstat(descriptor_, &status) != 0 || !S_ISREG(status.st_mode))
     refuse(path, descriptor_, "is not a regular file");
   if (flock(descriptor_, LOCK_EX | LOCK_NB) == 0) return;
+  if (errno != EWOULDBLOCK) refuse(path, descriptor_, "cannot be locked: " + why());
   close(descriptor_);
   throw CannotRun(fmt::format("{} is in use by {}; wait until it ends, or use another --store", path,
                               name_of(locked_by(status, "FLOCK", 0, 0))));
