@@ -185,6 +185,9 @@ class ChainLoader {
   /// A file wins over a known server, unless it is a program. A path may name the program of a known server.
   Table base_at(const fs::path& path, const Extension& extension) {
     std::error_code error;
+    // A test that was written into a pipe names its compose file as seen from the working folder.
+    if (!fs::exists(path, error) && fs::is_regular_file(extension.text, error) && is_yaml(extension.text))
+      return load(extension.text, extension);
     if (known_.describe_server == nullptr || (fs::is_regular_file(path, error) && !is_program(path)))
       return load(path, extension);
     const bool is_name = extension.text.find('/') == std::string::npos;
