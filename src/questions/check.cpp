@@ -11,10 +11,10 @@
 
 #include "base/errors.hpp"
 #include "questions/check_sides.hpp"
-#include "results/verdict/amounts.hpp"
-#include "results/verdict/change.hpp"
+#include "results/regression/amounts.hpp"
+#include "results/regression/decide.hpp"
+#include "results/regression/unpaired_test.hpp"
 #include "results/verdict/doubt.hpp"
-#include "results/verdict/sequential.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/listening.hpp"
 #include "runner/runs_at_once.hpp"
@@ -95,15 +95,16 @@ class CheckedRuns {
     if (!work_.adds_runs || !now.programs) return now.runs;
     const std::uint64_t work = now.programs->work / now.runs * scenarios * (older_ ? 2 : 1);
     const auto of_baseline = static_cast<std::uint32_t>(work_.before ? work_.before->figures.runs() : 0);
-    return std::max({now.lag ? verdict::kFirstRuns : verdict::affordable_runs(work), now.runs, of_baseline});
+    return std::max(
+        {now.lag ? regression::kFirstRuns : regression::affordable_runs(work), now.runs, of_baseline});
   }
 
   std::size_t count_changes() const {
-    return verdict::count_changes(work_.before.value().figures, outcome());
+    return regression::parts_of_error(work_.before.value().figures, outcome());
   }
 
-  report::Check judge(double error, std::size_t scenarios) const {
-    report::Check check = judged_check(work_, outcome(), terms_, error, most_runs(scenarios));
+  report::Check judge(double error, std::size_t scenarios, bool is_cut_short = false) const {
+    report::Check check = judged_check(work_, outcome(), terms_, error, most_runs(scenarios), is_cut_short);
     check.result.spent = spent_;
     return check;
   }
@@ -112,12 +113,14 @@ class CheckedRuns {
   /// seeds.
   std::uint32_t next_look(const report::Check& check, std::size_t scenarios) const {
     const std::uint32_t made = outcome().runs;
-    const auto is_by_statistics = [](const verdict::Change& each) { return each.worse && each.is_suspect; };
+    const auto is_by_statistics = [](const regression::Change& each) {
+      return each.is_worse() && each.evidence.loss == regression::Strength::significant;
+    };
     const bool is_open =
         check.verdict == Verdict::fail
-            ? older_ && made < verdict::kFirstRuns &&
+            ? older_ && made < regression::kFirstRuns &&
                   std::ranges::none_of(check.changes, is_by_statistics)  // The older program may fail alike.
-            : std::ranges::any_of(check.changes, &verdict::Change::is_suspect) ||
+            : std::ranges::any_of(check.changes, &regression::Change::wants_more_runs) ||
                   !check.result.judgement.missed_faults.empty();
     const auto seeds = static_cast<std::uint32_t>(work_.before.value().figures.runs());
     const std::uint32_t next = std::min({2 * made, most_runs(scenarios), made < seeds ? seeds : 2 * made});
@@ -170,12 +173,14 @@ bool try_running(Checked& checked, const std::function<bool()>& run) try {
 /// A traffic storm makes each run many times as slow. So a scenario that shows one gets its further runs at
 /// once. If it then fails, `failed` gets its check. Returns false if it is interrupted.
 bool decide_storm(CheckedRuns& runs, std::size_t scenarios, std::optional<report::Check>& failed) {
-  const auto is_storm = [](const verdict::Change& each) {
-    return each.is_traffic && (each.worse || each.unsure) && each.now > verdict::kSeveralTimes * each.before;
+  const auto is_storm = [](const regression::Change& each) {
+    return (each.kind == regression::Kind::messages ||
+            (each.kind == regression::Kind::count && each.figure->is_traffic)) &&
+           (each.is_worse() || each.is_undecided()) && each.now > regression::kSeveralTimes * each.before;
   };
   for (;;) {
-    report::Check check =
-        runs.judge(verdict::kFalseAlarm / static_cast<double>(runs.count_changes() * scenarios), scenarios);
+    report::Check check = runs.judge(
+        regression::kFalseAlarm / static_cast<double>(runs.count_changes() * scenarios), scenarios);
     if (std::ranges::none_of(check.changes, is_storm)) return true;
     const std::uint32_t next = runs.next_look(check, scenarios);
     if (next == 0 && check.verdict == Verdict::fail) {
@@ -184,17 +189,6 @@ bool decide_storm(CheckedRuns& runs, std::size_t scenarios, std::optional<report
     }
     if (next == 0 || !runs.extend_to(next)) return next == 0;
   }
-}
-
-/// The command fails anyway, so the scenario gets no more runs.
-void leave_undecided(report::Check& check) {
-  if (check.verdict == Verdict::fail) return;
-  check.verdict = Verdict::inconclusive;
-  check.advised_runs = 0;
-  for (verdict::Change& change : check.changes) change.unsure = false;
-  check.reasons = check.result.judgement.reasons;
-  check.reasons.emplace_back(
-      "something looks worse, but it got no further runs, since another scenario has regressed");
 }
 
 }  // namespace
@@ -225,12 +219,14 @@ std::vector<Checked> check(runner::Runner& runner, const std::vector<Comparison>
     std::map<std::size_t, std::uint32_t> looks;
     for (const auto& [i, runs] : open) {
       const report::Check& check = checked[i].check.emplace(
-          runs.judge(verdict::kFalseAlarm / static_cast<double>(changes), all.size()));
+          runs.judge(regression::kFalseAlarm / static_cast<double>(changes), all.size()));
       looks[i] = runs.next_look(check, all.size());
       has_failed |= looks[i] == 0 && check.verdict == Verdict::fail;
     }
     for (const auto& [i, next] : looks) {
-      if (next > 0 && has_failed) leave_undecided(checked[i].check.value());
+      if (next > 0 && has_failed)
+        checked[i].check =
+            open.at(i).judge(regression::kFalseAlarm / static_cast<double>(changes), all.size(), true);
       if (next == 0 || has_failed ||
           !try_running(checked[i], [&runs = open.at(i), to = next] { return runs.extend_to(to); }))
         open.erase(i);

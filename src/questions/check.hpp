@@ -9,13 +9,15 @@
 #include <string>
 #include <vector>
 
-#include "questions/changes.hpp"
 #include "results/baseline/baseline.hpp"
+#include "results/regression/decide.hpp"
 #include "results/report/check.hpp"
 #include "runner/runner.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::questions {
+
+using regression::Keys;
 
 /// What the two sides of a check are called.
 struct CheckTerms {

@@ -10,8 +10,9 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "questions/check_sides.hpp"
+#include "questions/compared_runs.hpp"
 #include "questions/earlier_presets.hpp"
-#include "results/verdict/comparable.hpp"
+#include "results/regression/old_samples.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/secrets.hpp"
@@ -79,8 +80,6 @@ void tell_changes(const Block& before, const std::string& program, Comparison& w
         before.keys.contains(key) ? shown_without_secrets(key, before.keys, work.scenario) : "not set";
     work.told.push_back(fmt::format("{} was {}, now is {}", key, was, value_in(work.keys)));
   }
-  if (!same_node_faults(before.keys, work.scenario))
-    work.gaps.emplace_back("the number of messages is not compared, since the faults on nodes have changed");
 }
 
 std::string commit_rule(const Scenario& scenario) {
@@ -112,13 +111,8 @@ void attach(Block before, const CheckTerms& terms, Comparison& work) {
         "that release never sent a version again, so this check runs with publish.retry = false");
   }
   const bool loses = std::ranges::min(before.figures.committed) < before.figures.versions;
-  const std::vector<std::string> left_out = verdict::keep_comparable(
-      before.figures,
-      {before.method, !work.scenario.programs.command.empty(), kills_nodes(before.keys), loses});
-  if (!left_out.empty())
-    work.gaps.push_back(
-        fmt::format("not compared, since that release measured them otherwise or not at all: {}{}",
-                    fmt::join(left_out, ", "), work.against ? "" : "; --update renews the baseline"));
+  regression::keep_comparable(before.figures, {before.method, !work.scenario.programs.command.empty(),
+                                               regression::kills_nodes(before.keys), loses});
   if (before.world == "live" && work.scenario.programs.command.empty() && !before.clock_waits)
     work.gaps.push_back(fmt::format(
         "the live runs of that earlier release may hold the machine's lag, which can hide a regression{}",
@@ -140,7 +134,7 @@ baseline::Block block_of(const Comparison& work, const measure::Outcome& outcome
           .world = work.scenario.world,
           .commit = commit_rule(work.scenario),
           .keys = std::move(keys),
-          .figures = verdict::figures_of(work.scenario, outcome),
+          .figures = regression::samples_of(work.scenario, outcome),
           .time = time_of(outcome),
           .clock_waits = outcome.clock.has_value()};
 }
@@ -157,7 +151,7 @@ void attach_baseline(const Baseline& baseline, const CheckTerms& terms, std::vec
       continue;
     }
     attach(found->second, terms, work);
-    const verdict::Figures& before = work.before->figures;
+    const regression::Samples& before = work.before->figures;
     const auto same = [&](std::string_view what, const auto& then, const auto& now) {
       if (then != now)
         refuse(fmt::format(

@@ -14,8 +14,9 @@ std::string time_of(const measure::Outcome& outcome);
 
 baseline::Block block_of(const Comparison& work, const measure::Outcome& outcome, const CheckTerms& terms);
 
-/// Judges the runs so far. `error` is one part of the command's error. The check may make `most` runs.
+/// Judges the runs so far. `error` is one part of the command's error. The check may make `most` runs, unless
+/// it `is_cut_short`.
 report::Check judged_check(const Comparison& work, measure::Outcome outcome, const CheckTerms& terms,
-                           double error, std::uint32_t most);
+                           double error, std::uint32_t most, bool is_cut_short);
 
 }  // namespace hearsay::questions

@@ -1,56 +1,21 @@
 // The verdict of `check` on one scenario, and its advice.
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <set>
 
 #include "base/shown.hpp"
 #include "base/units.hpp"
 #include "questions/check_sides.hpp"
+#include "results/regression/decide.hpp"
+#include "results/regression/unpaired_test.hpp"
 #include "results/verdict/doubt.hpp"
-#include "results/verdict/results.hpp"
-#include "results/verdict/sequential.hpp"
 
 namespace hearsay::questions {
 namespace {
 
 using scenario::Scenario;
 using verdict::Verdict;
-
-/// Whether the faults and the requests of two scenarios are the same. The program itself may differ.
-bool asks_the_same(Keys before, Keys now) {
-  const auto is_other = [](const auto& key) {
-    constexpr std::array kParts = {"fault.",       "publish.versions", "nodes.write",  "nodes.read",
-                                   "nodes.delete", "nodes.members",    "nodes.agree",  "nodes.forbid",
-                                   "nodes.check",  "nodes.durable",    "nodes.expires"};
-    return std::ranges::none_of(kParts, [&](const char* part) { return key.first.starts_with(part); });
-  };
-  std::erase_if(before, is_other);
-  std::erase_if(now, is_other);
-  return before == now;
-}
-
-/// An expectation that held before the change and fails now is no pass, even if it fails in few runs. `least`
-/// such runs would show the change.
-void doubt_what_no_longer_holds(const Comparison& work, std::uint64_t least, report::Check& check) {
-  const std::vector<verdict::Judged>& all = check.result.judgement.expectations;
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    const bool fails = all[i].verdict == Verdict::fail && all[i].severity == scenario::Severity::fail;
-    if (!fails || !verdict::held(work.before->figures, work.scenario, i)) continue;
-    check.reasons.push_back(all[i].that + " held before the change");
-    const auto change = std::ranges::find(check.changes, verdict::text_of(all[i].that, all[i].during),
-                                          &verdict::Change::subject);
-    if (change == check.changes.end() || change->unsure || change->now >= change->before) continue;
-    change->unsure = change->is_suspect = true;
-    change->seeds = {failing_seed(check.result, i)};
-    change->runs = check.result.outcome.programs
-                       ? verdict::more_runs_than(
-                             std::min<std::size_t>(work.before->figures.runs(), check.result.outcome.runs))
-                       : 2 * least * change->pairs / std::max<std::uint64_t>(change->fell, 1);
-  }
-}
 
 /// Why the reads of a server are too coarse to show a change of latency. Empty if they are not.
 std::string coarse_reads(const Scenario& scenario, const measure::Outcome& now) {
@@ -67,12 +32,14 @@ void add_doubts(const Comparison& work, std::uint64_t least, std::uint32_t most,
   const measure::Outcome& now = check.result.outcome;
   const std::size_t there = work.against ? most : work.before->figures.runs();
   const bool has_too_few = std::min<std::size_t>(there, most) < least;
-  std::uint64_t runs = !has_too_few ? 0 : now.programs ? verdict::kFirstRuns : least;
-  for (const verdict::Change& change : check.changes) {
-    if (change.unsure && change.runs == 0)
+  std::uint64_t runs = !has_too_few ? 0 : now.programs ? regression::kFirstRuns : least;
+  for (const regression::Change& change : check.changes) {
+    if (change.reason == regression::Reason::no_longer_holds)
+      check.reasons.push_back(change.subject + " held before the change");
+    if (change.reason == regression::Reason::inexact)
       return check.reasons.push_back(report::name(change) + " may be worse; " +
                                      verdict::why_unsure(work.scenario, now));
-    if (change.unsure) runs = std::max(runs, change.runs);
+    runs = std::max(runs, change.evidence.runs_to_decide);
   }
   if (runs == 0) return;
   if (now.programs && now.runs < there && there >= least) runs = std::min<std::uint64_t>(runs, there);
@@ -91,48 +58,49 @@ void add_doubts(const Comparison& work, std::uint64_t least, std::uint32_t most,
 }  // namespace
 
 report::Check judged_check(const Comparison& work, measure::Outcome outcome, const CheckTerms& terms,
-                           double error, std::uint32_t most) {
+                           double error, std::uint32_t most, bool is_cut_short) {
   report::Check check{.result = {work.scenario, std::move(outcome), {}, ""},
                       .against = work.against ? terms.against : terms.baseline,
                       .told = work.told,
                       .gaps = work.gaps};
   check.result.judgement = verdict::judge(work.scenario, check.result.outcome);
   check.reasons = check.result.judgement.reasons;
-  const verdict::Figures& before = work.before->figures;
+  const regression::Samples& before = work.before->figures;
   const measure::Outcome& now = check.result.outcome;
   if (const std::string outsiders = verdict::interference(now); !outsiders.empty()) {
     check.reasons.push_back(outsiders + ", so these runs are not checked; keep other clients away");
     return check;
   }
-  if (const std::vector<std::string> lacking = verdict::lacking_results(before, now); !lacking.empty())
-    check.gaps.push_back(fmt::format("not compared, since the baseline lacks them: {}; --update adds them",
-                                     fmt::join(lacking, ", ")));
-  check.changes = changes_since(before, work.before->keys, check.result, error);
+  check.changes = regression::compare(
+      before, {work.scenario, now, check.result.judgement},
+      {error, work.before->keys, regression::asks_the_same(work.before->keys, work.keys), is_cut_short});
   if (const auto median = before.pace.find("p50");
       now.clock && median != before.pace.end() && now.clock->slack > median->second.latency / 10)
     check.gaps.push_back(
         fmt::format("the machine can add up to {} to these live latencies, so a smaller change may pass; "
                     "--world sim is exact",
                     format_duration(now.clock->slack)));
-  if (asks_the_same(work.before->keys, work.keys))
-    std::ranges::move(verdict::no_longer_judged(before, now), std::back_inserter(check.changes));
   if (work.scenario.programs.server && work.before->program != terms.program &&
       report::most_telling(check.changes) != nullptr)
     check.told.emplace_back(
         "the upgrade of Hearsay may be the cause, since a release may correct the network of servers. To "
         "find out, check the code from before the change; if that fails too, renew the baseline with "
         "--update");
-  if (std::ranges::any_of(check.changes, &verdict::Change::worse)) {
+  if (std::ranges::any_of(check.changes, &regression::Change::is_worse)) {
     check.verdict = Verdict::fail;
     return check;
   }
-  doubt_what_no_longer_holds(work, verdict::least_runs(error), check);
-  add_doubts(work, verdict::least_runs(error), most, check);
+  if (is_cut_short)
+    check.reasons.emplace_back("it got no further runs, since another scenario has regressed");
+  else
+    add_doubts(work, regression::least_runs(error), most, check);
   if (std::string why = coarse_reads(work.scenario, now); !why.empty() && check.reasons.empty())
     check.reasons.push_back(std::move(why));
-  check.verdict = check.reasons.empty() ? Verdict::pass : Verdict::inconclusive;
+  check.verdict = check.reasons.empty() && report::most_telling(check.changes) == nullptr
+                      ? Verdict::pass
+                      : Verdict::inconclusive;
   check.visible_share =
-      verdict::visible_share(now, before.runs(), work.against ? most : before.runs(), most, error);
+      regression::visible_share(now, before.runs(), work.against ? most : before.runs(), most, error);
   return check;
 }
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "questions/standing.hpp"
-#include "results/verdict/sequential.hpp"
+#include "results/regression/unpaired_test.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/runs_at_once.hpp"
 
@@ -45,7 +45,8 @@ class ComparedRows {
       if (run.lag) real_time += run.duration;
       if (run.programs) work += run.programs->work;
     }
-    if (has_gate && work > 0 && real_time == 0) return {verdict::kFirstRuns, verdict::affordable_runs(work)};
+    if (has_gate && work > 0 && real_time == 0)
+      return {regression::kFirstRuns, regression::affordable_runs(work)};
     const auto within = [&](Duration time, std::uint32_t wanted) {
       return static_cast<std::uint32_t>(std::clamp<std::int64_t>(
           std::min(time / std::max<Duration>(real_time, 1), kMostComparedRuns / std::ssize(rows_)), 1,

@@ -12,23 +12,23 @@
 #include <vector>
 
 #include "questions/variant.hpp"
-#include "results/verdict/change.hpp"
+#include "results/regression/change.hpp"
 #include "runner/runner.hpp"
 
 namespace hearsay::questions {
 
 inline constexpr std::size_t kLooks = 3;
 
-/// The runs of each row at the first look. A gate on programs begins with verdict::kFirstRuns.
+/// The runs of each row at the first look. A gate on programs begins with regression::kFirstRuns.
 inline constexpr std::uint32_t kFirstLook = 24;
 
-/// The budget of all rows together. A gate on programs has that of verdict::affordable_runs.
+/// The budget of all rows together. A gate on programs has that of regression::affordable_runs.
 inline constexpr std::uint32_t kMostComparedRuns = 400;
 inline constexpr Duration kMostRealTime = 15 * kMinute;
 
 struct ComparePlan {
   std::size_t reference = 0;
-  double error = verdict::kFalseAlarm;
+  double error = regression::kFalseAlarm;
   bool has_gate = false;
 
   /// Hears that `made` runs were not enough, and that the undecided rows will get up to `next` in all.

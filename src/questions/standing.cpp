@@ -5,28 +5,29 @@
 #include <map>
 #include <string>
 
-#include "questions/changes.hpp"
-#include "results/verdict/comparable.hpp"
+#include "results/regression/decide.hpp"
+#include "results/regression/old_samples.hpp"
 #include "results/verdict/doubt.hpp"
 
 namespace hearsay::questions {
 namespace {
 
 /// The subject of the first change for the worse; empty: there is none.
-std::string worse_in(const std::vector<verdict::Change>& changes) {
-  const auto worse = std::ranges::find_if(changes, &verdict::Change::worse);
+std::string worse_in(const std::vector<regression::Change>& changes) {
+  const auto worse = std::ranges::find_if(changes, &regression::Change::is_worse);
   return worse == changes.end() ? "" : worse->subject;
 }
 
 /// A row is not praised for its latency while it seems to lose more.
-bool may_be_worse(const verdict::Change& change) {
-  const bool falls = change.of == verdict::Change::Of::share && change.interval && change.interval->high < 0;
-  return change.worse || change.unsure || falls;
+bool may_be_worse(const regression::Change& change) {
+  const bool falls = (change.kind == regression::Kind::rate || change.kind == regression::Kind::bound) &&
+                     change.evidence.interval && change.evidence.interval->high < 0;
+  return change.is_worse() || change.is_undecided() || falls;
 }
 
 /// Returns those figures of one row that can be compared with the other row.
-verdict::Figures comparable_figures(const report::Row& one, const report::Row& other) {
-  verdict::Figures before = verdict::figures_of(one.result.scenario, one.result.outcome);
+regression::Samples comparable_figures(const report::Row& one, const report::Row& other) {
+  regression::Samples before = regression::samples_of(one.result.scenario, one.result.outcome);
   if (one.has_signatures != other.has_signatures) {
     before.signatures.reset();
     before.findings.reset();
@@ -35,30 +36,32 @@ verdict::Figures comparable_figures(const report::Row& one, const report::Row& o
     const report::Row& older = one.method < other.method ? one : other;
     const scenario::Scenario& scenario = older.result.scenario;
     const bool loses = measure::summarize(older.result.outcome).lost > 0;
-    verdict::keep_comparable(
-        before, {older.method, !scenario.programs.command.empty(), kills_nodes(rules_of(scenario)), loses});
+    regression::keep_comparable(before, {older.method, !scenario.programs.command.empty(),
+                                         regression::kills_nodes(regression::rules_of(scenario)), loses});
   }
   return before;
 }
 
-std::vector<verdict::Change> changes_between(const report::Row& one, const report::Row& other, double error) {
-  const verdict::Figures before = comparable_figures(one, other);
-  return changes_since(before, rules_of(one.result.scenario), other.result,
-                       error / static_cast<double>(verdict::count_changes(before, other.result.outcome)));
+std::vector<regression::Change> changes_between(const report::Row& one, const report::Row& other,
+                                                double error) {
+  const regression::Samples before = comparable_figures(one, other);
+  const report::Result& now = other.result;
+  return regression::compare(before, {now.scenario, now.outcome, now.judgement},
+                             {error / static_cast<double>(regression::parts_of_error(before, now.outcome)),
+                              regression::rules_of(one.result.scenario)});
 }
 
 /// The subject of the first change for the better: it would be worse in the other direction. Fewer
 /// expectations are not an improvement, and a crash that does not come again may only be rare.
 std::string better_in(const report::Row& one, const report::Row& other, double error) {
-  std::vector<verdict::Change> changes = changes_between(other, one, error);
-  std::erase_if(changes, [](const auto& change) {
-    return change.of == verdict::Change::Of::expectation || change.of == verdict::Change::Of::signature;
-  });
+  std::vector<regression::Change> changes = changes_between(other, one, error);
+  std::erase_if(changes,
+                [](const auto& change) { return change.evidence.loss != regression::Strength::significant; });
   return worse_in(changes);
 }
 
 /// The chance of a false alarm for one row at one look.
-double error_of_row(const report::Comparison& comparison, double error = verdict::kFalseAlarm) {
+double error_of_row(const report::Comparison& comparison, double error = regression::kFalseAlarm) {
   return error /
          static_cast<double>((comparison.rows.size() - 1) *
                              (comparison.rows.front().result.outcome.programs ? 1 : comparison.looks));
@@ -129,17 +132,17 @@ Undecided find_undecided(const report::Comparison& comparison) {
     if (!row.standing || row.standing->is == report::Standing::Is::worse) continue;
     const measure::Outcome& outcome = row.result.outcome;
     const std::uint32_t before = reference->result.outcome.runs;
-    const double error = error_of_row(comparison) / static_cast<double>(verdict::count_changes(
+    const double error = error_of_row(comparison) / static_cast<double>(regression::parts_of_error(
                                                         comparable_figures(*reference, row), outcome));
-    if (outcome.runs < verdict::least_runs(error))
-      open.runs = std::max(open.runs, verdict::least_runs(error));
-    for (const verdict::Change& change : row.standing->changes) {
-      if (change.unsure && change.runs == 0)
+    if (outcome.runs < regression::least_runs(error))
+      open.runs = std::max(open.runs, regression::least_runs(error));
+    for (const regression::Change& change : row.standing->changes) {
+      if (change.reason == regression::Reason::inexact)
         open.obstacle = verdict::why_unsure(row.result.scenario, outcome);
-      if (change.unsure) open.runs = std::max(open.runs, change.runs);
+      open.runs = std::max(open.runs, change.evidence.runs_to_decide);
     }
     open.visible_share =
-        std::max(open.visible_share, verdict::visible_share(outcome, before, before, outcome.runs, error));
+        std::max(open.visible_share, regression::visible_share(outcome, before, before, outcome.runs, error));
   }
   return open;
 }
@@ -147,10 +150,10 @@ Undecided find_undecided(const report::Comparison& comparison) {
 bool needs_more_runs(const report::Comparison& comparison, const report::Row& row,
                      const report::Row& reference) {
   if (!row.standing || row.standing->is == report::Standing::Is::worse) return false;
-  if (std::ranges::any_of(row.standing->changes, &verdict::Change::is_suspect)) return true;
+  if (std::ranges::any_of(row.standing->changes, &regression::Change::wants_more_runs)) return true;
   return !comparison.has_gate && row.standing->is == report::Standing::Is::alike &&
          std::ranges::any_of(changes_between(row, reference, error_of_row(comparison)),
-                             &verdict::Change::is_suspect);
+                             &regression::Change::wants_more_runs);
 }
 
 }  // namespace hearsay::questions

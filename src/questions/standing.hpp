@@ -12,7 +12,8 @@ namespace hearsay::questions {
 
 /// Marks the reference, and gives every other row its standing, unless one of the two was interrupted. If no
 /// row differs, some row is worse at some look with a probability of at most `error`.
-void set_against(report::Comparison& comparison, std::size_t reference, double error = verdict::kFalseAlarm);
+void set_against(report::Comparison& comparison, std::size_t reference,
+                 double error = regression::kFalseAlarm);
 
 /// If the loss and other settings vary, compares each row with the settings of the reference at the loss of
 /// that row.

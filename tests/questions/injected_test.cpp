@@ -154,9 +154,8 @@ RC_GTEST_PROP(Injected, EachFormatHasTheLossOfTheLedger, ()) {
   const double rate = static_cast<double>(sends.dropped) / static_cast<double>(sends.dropped + sends.passed);
 
   const Comparison comparison = {.rows = {{.settings = {loss}, .result = result}}};
-  RC_ASSERT(
-      nlohmann::json::parse(to_json(comparison))[0]["measured_loss"]["message_loss"]["rate"].get<double>() ==
-      rate);
+  RC_ASSERT(nlohmann::json::parse(to_json(comparison, {}))[0]["measured_loss"]["message_loss"]["rate"]
+                .get<double>() == rate);
   RC_ASSERT(to_csv(comparison).find(fmt::format(",{},,,", rate)) != std::string::npos);
   RC_ASSERT(to_csv(comparison).find("radio") != std::string::npos);
   RC_ASSERT(as_junit(comparison).find(fmt::format(R"("message_loss" value="{}")", rate)) !=

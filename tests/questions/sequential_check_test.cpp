@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "questions/check.hpp"
-#include "results/verdict/sequential.hpp"
+#include "results/regression/unpaired_test.hpp"
 #include "runner/load.hpp"
 #include "tests/questions/scripted_runner.hpp"
 
@@ -118,9 +118,9 @@ TEST_F(SequentialCheck, ATrafficStormSparesTheLaterScenariosOfASuite) {
 }
 
 TEST(Score, IsTheExactProbabilityOfFisher) {
-  EXPECT_NEAR(verdict::score_of({{1, 2, 3}, {4, 5, 6}}), 1.0 / 20, 1e-12);
-  EXPECT_NEAR(verdict::score_of({{0, 0, 0, 1}, {0, 1, 1, 1}}), 17.0 / 70, 1e-12);
-  EXPECT_EQ(verdict::score_of({{100, 100}, {109, 109}, 1.1}), 1);
+  EXPECT_NEAR(regression::score_of({1, 2, 3}, {4, 5, 6}), 1.0 / 20, 1e-12);
+  EXPECT_NEAR(regression::score_of({0, 0, 0, 1}, {0, 1, 1, 1}), 17.0 / 70, 1e-12);
+  EXPECT_EQ(regression::score_of({100, 100}, {109, 109}, 1.1), 1);
 }
 
 }  // namespace

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "questions/changes.hpp"
 #include "questions/check.hpp"
+#include "questions/compared_runs.hpp"
 #include "questions/standing.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/load.hpp"
@@ -80,7 +80,7 @@ members = { log = 'up (.+)', gone = 'down (.+)' })",
     });
     const scenario::Scenario scenario = described(settings);
     std::vector<Comparison> all = {{.scenario = scenario,
-                                    .keys = rules_of(scenario),
+                                    .keys = regression::rules_of(scenario),
                                     .runs = kRunsOfRelease,
                                     .against = true,
                                     .older = described({"nodes.command=old"})}};
@@ -89,8 +89,8 @@ members = { log = 'up (.+)', gone = 'down (.+)' })",
 
   static std::vector<std::string> worse_in(const report::Check& check) {
     std::vector<std::string> subjects;
-    for (const verdict::Change& change : check.changes)
-      if (change.worse) subjects.push_back(change.subject);
+    for (const regression::Change& change : check.changes)
+      if (change.is_worse()) subjects.push_back(change.subject);
     return subjects;
   }
 
@@ -147,9 +147,10 @@ TEST_F(ServerReleases, HalfTheLatencyExcusesALittleMoreTraffic) {
 TEST_F(ServerReleases, AFigureThatIsNoLongerJudgedIsWorse) {
   const report::Check check = checked({}, {.detection = 0});
   EXPECT_EQ(check.verdict, Verdict::fail);
-  EXPECT_THAT(check.changes, ::testing::Contains(::testing::AllOf(
-                                 ::testing::Field(&verdict::Change::subject, "detection"),
-                                 ::testing::Field(&verdict::Change::of, verdict::Change::Of::unjudged))));
+  EXPECT_THAT(check.changes,
+              ::testing::Contains(::testing::AllOf(
+                  ::testing::Field(&regression::Change::subject, "detection"),
+                  ::testing::Field(&regression::Change::reason, regression::Reason::no_longer_measured))));
 }
 
 TEST_F(ServerReleases, ReadsThatAreTooCoarseAreNoPassAndTheirAdviceFindsTheChange) {
@@ -173,7 +174,7 @@ TEST_F(ServerReleases, AComparisonShowsBytesDetectionAndFalseDeaths) {
   EXPECT_THAT(column(csv, "bytes"), ::testing::ElementsAre("123", "789"));
   EXPECT_THAT(column(csv, "detection_ms"), ::testing::ElementsAre("3500", "7000"));
   EXPECT_THAT(column(csv, "false_deaths"), ::testing::ElementsAre("0", ::testing::Ne("0")));
-  EXPECT_EQ(nlohmann::json::parse(to_json(comparison))[1]["programs"]["figures"]["bytes"], 789);
+  EXPECT_EQ(nlohmann::json::parse(to_json(comparison, {}))[1]["programs"]["figures"]["bytes"], 789);
   EXPECT_THAT(on_terminal(comparison, {.width = 200}), ::testing::ContainsRegex("123.*789"));
 }
 

@@ -64,7 +64,7 @@ RC_GTEST_PROP(StoredRows, GiveTheSameConclusion, ()) {
   set_against(measured, 0);
   set_against(loaded, 0);
   RC_ASSERT(conclude(measured) == conclude(loaded));
-  RC_ASSERT(to_json(measured) == to_json(loaded));
+  RC_ASSERT(to_json(measured, {}) == to_json(loaded, {}));
 }
 
 }  // namespace

@@ -14,23 +14,25 @@ namespace hearsay::report {
 namespace {
 
 using Json = nlohmann::ordered_json;
+using regression::Change;
 using ::testing::AllOf;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::Not;
-using verdict::Change;
 
 /// One check that found a regression, and a scenario that could not be measured.
 Checks some_checks() {
   Check check{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::fail};
-  check.changes = {{.subject = "commit_rate",
-                    .before = 0.998,
-                    .now = 0.971,
-                    .interval = verdict::Interval{-0.03, -0.02},
-                    .worse = true,
-                    .seeds = {17}},
-                   {.subject = "commit_latency.p99", .of = Change::Of::latency, .before = 3e6, .now = 3.1e6},
-                   {.subject = "messages.sent", .of = Change::Of::messages, .before = 751.5, .now = 748}};
+  check.changes = {
+      {.subject = "commit_rate",
+       .before = 0.998,
+       .now = 0.971,
+       .status = regression::Status::worse,
+       .reason = regression::Reason::significant,
+       .evidence = {.interval = verdict::Interval{-0.03, -0.02}},
+       .seeds = {17}},
+      {.subject = "commit_latency.p99", .kind = regression::Kind::latency, .before = 3e6, .now = 3.1e6},
+      {.subject = "messages.sent", .kind = regression::Kind::messages, .before = 751.5, .now = 748}};
   check.told = {"gossip.fanout was 3, now is 2"};
   check.show = "hearsay run it.toml";
   Missing missing{.why = "port 8000 is taken"};
@@ -45,8 +47,8 @@ TEST(CheckText, HasWhatIsToldThenALineAChangeThenHowToSeeIt) {
       AllOf(HasSubstr("✗  thirty percent loss: a regression in 1 run\n     gossip.fanout was 3, now is 2\n"),
             HasSubstr("other: no result: port 8000 is taken\n"),
             ::testing::ContainsRegex("commit rate +99.8% +97.1% +-2.70 pt +-0.1 pt +worse\n"),
-            ::testing::ContainsRegex("p99 latency +3s +3.1s +\\+3%\n"),
-            HasSubstr("Worst run   hearsay run it.toml --seed 17\n"), Not(HasSubstr("\x1b"))));
+            Not(HasSubstr("p99")), HasSubstr("Worst run   hearsay run it.toml --seed 17\n"),
+            Not(HasSubstr("\x1b"))));
   EXPECT_THAT(on_terminal(some_checks(), {.colour = true}), HasSubstr("\x1b[31mworse\x1b[0m"));
 }
 
@@ -64,13 +66,14 @@ TEST(CheckText, APercentileOfMoreRunsIsShownOnlyIfItIsWorse) {
   Checks checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
   checks.all[0].result.judgement = {};
   checks.all[0].changes = {{.subject = "commit_latency.p99",
-                            .of = Change::Of::latency,
+                            .kind = regression::Kind::latency,
                             .before = 3e6,
                             .now = 4e6,
-                            .is_of_more_runs = true,
-                            .seeds = {1}}};
+                            .seeds = {1},
+                            .runs_before = 2,
+                            .runs_now = 1}};
   EXPECT_THAT(on_terminal(checks, {}), Not(HasSubstr("latency")));
-  checks.all[0].changes[0].worse = true;
+  checks.all[0].changes[0].status = regression::Status::worse;
   EXPECT_THAT(on_terminal(checks, {}), AllOf(HasSubstr("p99 latency"), HasSubstr("from all of its runs")));
 }
 
@@ -78,9 +81,10 @@ TEST(CheckText, NamesCountsAndTheSlowestCommitInPlainWords) {
   Checks checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
   checks.all[0].result.judgement = {};
   checks.all[0].changes = {
-      {.subject = "commit_latency.max", .of = Change::Of::latency, .before = 3e6, .now = 2e6},
-      {.subject = "missing", .of = Change::Of::count, .before = 2, .now = 1}};
-  EXPECT_THAT(on_terminal(checks, {}), AllOf(HasSubstr("slowest commit"), HasSubstr("missing per run")));
+      {.subject = "commit_latency.max", .kind = regression::Kind::latency, .before = 3e6, .now = 2e6},
+      {.subject = "missing", .kind = regression::Kind::count, .before = 2, .now = 1}};
+  EXPECT_THAT(on_terminal(checks, {.has_details = true}),
+              AllOf(HasSubstr("slowest commit"), HasSubstr("missing per run")));
 }
 
 TEST(CheckMarkdown, BeginsWithTheVerdict) {
@@ -91,7 +95,7 @@ TEST(CheckMarkdown, BeginsWithTheVerdict) {
 }
 
 TEST(CheckJson, IsTheResultObjectWithItsCheck) {
-  const Json check = Json::parse(to_json(some_checks())).at(0)["check"];
+  const Json check = Json::parse(to_json(some_checks(), {})).at(0)["check"];
   EXPECT_EQ(check["verdict"], "fail");
   EXPECT_EQ(check["against"], "it.json");
   const Json rate = check["subjects"][0];
@@ -109,6 +113,17 @@ TEST(CheckJunit, HasACaseAChange) {
   EXPECT_THAT(text, AllOf(HasSubstr("name=\"commit rate no worse\""),
                           HasSubstr("message=\"commit rate: 99.8% before, 97.1% now\""),
                           HasSubstr("port 8000 is taken")));
+}
+
+TEST(CheckJson, HasTheStatusOfEachMetricAndTheNotes) {
+  const Json result = Json::parse(to_json(some_checks(), conclude(some_checks()))).at(0);
+  const Json& metrics = result["check"]["metrics"];
+  ASSERT_EQ(metrics.size(), 3U);
+  EXPECT_EQ(metrics[0]["status"], "worse");
+  EXPECT_EQ(metrics[0]["reason"], "significant");
+  EXPECT_EQ(metrics[1]["status"], "same");
+  EXPECT_EQ(result["notes"][0]["level"], "failure");
+  EXPECT_THAT(result["notes"][0]["text"].get<std::string>(), HasSubstr("99.8% before, 97.1% now"));
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ class ComparisonGaps : public ::testing::Test {
 TEST_F(ComparisonGaps, JsonAndMarkdownHaveTheErrorOfARow) {
   Missing& missing = comparison_.missing.emplace_back(Missing{.why = "port 4711 is taken"});
   missing.scenario.name = "third";
-  const nlohmann::json all = nlohmann::json::parse(to_json(comparison_));
+  const nlohmann::json all = nlohmann::json::parse(to_json(comparison_, {}));
   ASSERT_EQ(all.size(), 3U);
   EXPECT_EQ(all[2]["schema"], "hearsay/error/1");
   EXPECT_EQ(all[2]["scenario"], "third");

@@ -28,9 +28,11 @@ Comparison three() {
   comparison.rows = {row("0"), row("30%"), row("a|b")};
   comparison.rows[0].theory = 0.5;
   comparison.rows[0].reference = true;
-  verdict::Change commits{
-      .subject = "commit_rate", .before = 0.95, .now = 0.7, .interval = verdict::Interval{-0.4, -0.1}};
-  commits.worse = true;
+  regression::Change commits{.subject = "commit_rate",
+                             .before = 0.95,
+                             .now = 0.7,
+                             .evidence = {.interval = verdict::Interval{-0.4, -0.1}}};
+  commits.status = regression::Status::worse;
   comparison.rows[1].standing = {{commits}, Standing::Is::worse};
   comparison.rows[2].standing = {{{.subject = "commit_rate", .before = 0.95, .now = 0.95}}};
   return comparison;
@@ -50,7 +52,7 @@ TEST(ComparisonText, RowsWithoutTheirReferenceStandNowhere) {
   comparison.rows.erase(comparison.rows.begin());
   comparison.rows[0].standing.reset();
   EXPECT_THAT(on_terminal(comparison, {.width = 200}), Not(HasSubstr("reference  ")));
-  const Json all = Json::parse(to_json(comparison));
+  const Json all = Json::parse(to_json(comparison, {}));
   EXPECT_EQ(all[0]["reference"], false);
   EXPECT_EQ(all[0]["versus_reference"], nullptr);
 }
@@ -70,7 +72,7 @@ TEST(ComparisonText, BearsNothing) {
 }
 
 TEST(ComparisonJson, IsTheResultObjectWithItsStanding) {
-  const Json all = Json::parse(to_json(three()));
+  const Json all = Json::parse(to_json(three(), {}));
   ASSERT_EQ(all.size(), 3U);
   EXPECT_EQ(all[1]["scenario"], "thirty percent loss");
   EXPECT_EQ(all[1]["settings"], (Json{{"fault.bad wifi.probability", "30%"}, {"gossip.fanout", "3"}}));
@@ -82,7 +84,7 @@ TEST(ComparisonJson, IsTheResultObjectWithItsStanding) {
             (Json{{"difference", 0.7 - 0.95}, {"low", -0.4}, {"high", -0.1}, {"confidence", 0.95}}));
   EXPECT_EQ(all[1]["versus_reference"]["standing"], "worse");
   EXPECT_EQ(all[2]["versus_reference"]["standing"], "undecided");
-  EXPECT_EQ(to_json(Comparison{}), "[]\n");
+  EXPECT_EQ(to_json(Comparison{}, {}), "[]\n");
 }
 
 TEST(ComparisonCsv, HasOneLineARow) {

@@ -95,8 +95,12 @@ TEST_P(PlantedNote, OfACheck) {
   Check check = {.result = result(), .against = "baseline.json", .reasons = result().judgement.reasons};
   if (GetParam() == Level::failure) {
     check.result.judgement = {};
-    check.changes = {
-        {.subject = "planted", .of = verdict::Change::Of::signature, .now = 1, .worse = true, .seeds = {1}}};
+    check.changes = {{.subject = "planted",
+                      .kind = regression::Kind::signature,
+                      .now = 1,
+                      .status = regression::Status::worse,
+                      .reason = regression::Reason::new_bug,
+                      .seeds = {1}}};
   }
   expect_in_all(check_formats(), Checks{{check}}, conclude(Checks{{check}}));
 }

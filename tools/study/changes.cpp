@@ -12,9 +12,9 @@
 #include "cli/print.hpp"
 #include "questions/compare.hpp"
 #include "questions/standing.hpp"
+#include "results/regression/decide.hpp"
+#include "results/regression/samples.hpp"
 #include "results/verdict/beta.hpp"
-#include "results/verdict/change.hpp"
-#include "results/verdict/comparing.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/at_once.hpp"
 #include "runner/load.hpp"
@@ -121,18 +121,20 @@ measure::Outcome outcome_of(const scenario::Scenario& scenario, std::uint32_t ru
 
 std::vector<std::string> worse(const scenario::Scenario& before, const measure::Outcome& then,
                                const scenario::Scenario& now, const measure::Outcome& today, double error) {
-  const verdict::Figures figures = verdict::figures_of(before, then);
+  const regression::Samples figures = regression::samples_of(before, then);
   std::vector<std::string> all;
-  for (const verdict::Change& change : verdict::changes(
-           figures, now, today, error / static_cast<double>(verdict::count_changes(figures, today))))
-    if (change.worse) all.push_back(change.subject);
+  for (const regression::Change& change :
+       regression::compare(figures, {now, today, verdict::judge(now, today)},
+                           {error / static_cast<double>(regression::parts_of_error(figures, today)),
+                            regression::rules_of(now)}))
+    if (change.is_worse()) all.push_back(change.subject);
   return all;
 }
 
 /// Allows a hundred times the error of real checks, so that fewer checks are enough for a result.
 bool errs_no_more(std::uint32_t checks) {
   constexpr std::uint32_t kRuns = 60;
-  constexpr double kError = 100 * verdict::kFalseAlarm;
+  constexpr double kError = 100 * regression::kFalseAlarm;
   scenario::Scenario scenario = runner::load_text(kSmall, "small.toml", {});
   std::vector<char> alarms(checks);
   runner::for_each_at_once(checks, 1, [&](std::size_t check) {
@@ -153,7 +155,7 @@ bool errs_no_more(std::uint32_t checks) {
 
 /// Compares rows that differ only in their seeds, and adds runs as `compare` does for live nodes.
 bool errs_no_more_with_looks(std::uint32_t comparisons) {
-  constexpr double kError = 100 * verdict::kFalseAlarm;
+  constexpr double kError = 100 * regression::kFalseAlarm;
   const scenario::Scenario scenario = runner::load_text(kSmall, "small.toml", {});
   std::vector<char> alarms(comparisons);
   std::vector<char> extended(comparisons);
@@ -188,7 +190,7 @@ bool finds_what_is_worse(std::uint32_t runs) {
   for (const auto& [setting, is_worse] : kPlanted) {
     const scenario::Scenario now = runner::load_text(kCluster, "cluster.toml", {setting});
     const std::vector<std::string> found =
-        worse(before, then, now, outcome_of(now, runs, runner::processors()), verdict::kFalseAlarm);
+        worse(before, then, now, outcome_of(now, runs, runner::processors()), regression::kFalseAlarm);
     const bool wrong = found.empty() == is_worse;
     right &= !wrong;
     cli::print(fmt::format("{:5} {:40} {}\n",

@@ -6,27 +6,27 @@
 
 #include "cli/input/variants.hpp"
 #include "cli/print.hpp"
+#include "results/regression/amounts.hpp"
+#include "results/regression/decide.hpp"
+#include "results/regression/unpaired_test.hpp"
 #include "results/store/store.hpp"
-#include "results/verdict/amounts.hpp"
-#include "results/verdict/comparing.hpp"
-#include "results/verdict/sequential.hpp"
 #include "runner/at_once.hpp"
 
 namespace hearsay::study {
 namespace {
 
-using verdict::Figures;
+using regression::Samples;
 using verdict::Verdict;
 using Picks = std::vector<std::size_t>;
 
 /// The recorded runs of one build.
 struct Pool {
-  Figures figures;
+  Samples figures;
   std::vector<std::vector<Duration>> latencies;
 };
 
 Pool pool_of(const scenario::Scenario& scenario, const measure::Outcome& outcome) {
-  Pool pool = {verdict::figures_of(scenario, outcome), std::vector<std::vector<Duration>>(outcome.runs)};
+  Pool pool = {regression::samples_of(scenario, outcome), std::vector<std::vector<Duration>>(outcome.runs)};
   for (const measure::VersionRecord& version : outcome.versions)
     pool.latencies[version.run].push_back(version.latency());
   // Rows that cannot differ only cost time.
@@ -51,14 +51,14 @@ Pool scaled(Pool pool, std::string_view prefix, std::size_t period, double facto
 }
 
 /// Returns the figures of some runs. With `before`, they are those to compare with it.
-Figures figures_of_picks(const Pool& pool, std::span<const std::size_t> picks, const Figures* before) {
-  Figures figures = pool.figures;
-  const auto pick = [&](Figures::Row& row) {
-    Figures::Row some(picks.size());
+Samples figures_of_picks(const Pool& pool, std::span<const std::size_t> picks, const Samples* before) {
+  Samples figures = pool.figures;
+  const auto pick = [&](Samples::Row& row) {
+    Samples::Row some(picks.size());
     std::ranges::transform(picks, some.begin(), [&](std::size_t run) { return row[run]; });
     row = std::move(some);
   };
-  for (Figures::Row* row :
+  for (Samples::Row* row :
        {&figures.committed, &figures.reached, &figures.acknowledged, &figures.sent, &figures.slowest})
     pick(*row);
   for (auto* rows : {&figures.facts, &figures.named, &figures.findings.value()})
@@ -71,7 +71,7 @@ Figures figures_of_picks(const Pool& pool, std::span<const std::size_t> picks, c
   if (all.empty()) return figures;
   std::ranges::sort(all);
   const auto within = [&](double time) {
-    Figures::Row row;
+    Samples::Row row;
     for (const std::size_t run : picks)
       row.push_back(figures.versions - static_cast<std::uint64_t>(
                                            std::ranges::count_if(pool.latencies[run], [time](Duration each) {
@@ -79,13 +79,13 @@ Figures figures_of_picks(const Pool& pool, std::span<const std::size_t> picks, c
                                            })));
     return row;
   };
-  for (const auto& [name, share] : verdict::kPace) {
+  for (const auto& [name, share] : regression::kPace) {
     const Duration own = measure::quantile(all, share);
     if (before == nullptr && own != kNever) figures.pace[name] = {own, within(static_cast<double>(own))};
     if (before == nullptr || !before->pace.contains(name)) continue;
     const auto old = static_cast<double>(before->pace.at(name).latency);
-    figures.pace[name] = {own, within(old * verdict::kLatencyThatMatters),
-                          within(old / verdict::kLatencyThatMatters)};
+    figures.pace[name] = {own, within(old * regression::kLatencyThatMatters),
+                          within(old / regression::kLatencyThatMatters)};
   }
   return figures;
 }
@@ -99,12 +99,12 @@ struct Design {
   std::size_t scenarios = 1;
 };
 
-constexpr Design kFullBaseline = {"baseline 200", verdict::kMostRuns, verdict::kFirstRuns,
-                                  verdict::kMostRuns};
-constexpr Design kGate = {"gate", 0, verdict::kFirstRuns, verdict::kMostRuns};
-constexpr Design kSmallBaseline = {"baseline 50", verdict::kFirstRuns, verdict::kFirstRuns,
-                                   verdict::kMostRuns};
-constexpr Design kFolder = {"folder of 12", verdict::kFirstRuns, 6, verdict::kFirstRuns, 12};
+constexpr Design kFullBaseline = {"baseline 200", regression::kMostRuns, regression::kFirstRuns,
+                                  regression::kMostRuns};
+constexpr Design kGate = {"gate", 0, regression::kFirstRuns, regression::kMostRuns};
+constexpr Design kSmallBaseline = {"baseline 50", regression::kFirstRuns, regression::kFirstRuns,
+                                   regression::kMostRuns};
+constexpr Design kFolder = {"folder of 12", regression::kFirstRuns, 6, regression::kFirstRuns, 12};
 
 struct Drawn {
   Verdict verdict = Verdict::pass;
@@ -113,24 +113,25 @@ struct Drawn {
 
 Drawn draw_check(const Pool& old_pool, const Pool& new_pool, const Design& design, std::mt19937_64& random) {
   const auto draw = [&](const Pool& pool) {
-    Picks picks(verdict::kMostRuns);
+    Picks picks(regression::kMostRuns);
     for (std::size_t& each : picks) each = random() % pool.latencies.size();
     return picks;
   };
   const Picks old_runs = draw(old_pool);
   const Picks new_runs = draw(new_pool);
   const double error =
-      verdict::kFalseAlarm / static_cast<double>(verdict::kPartsOfProgram * design.scenarios);
-  Figures before;
+      regression::kFalseAlarm / static_cast<double>(regression::kPartsOfProgram * design.scenarios);
+  Samples before;
   for (std::size_t runs = design.first;; runs = std::min(2 * runs, design.most)) {
     if (const std::size_t wanted = design.baseline == 0 ? runs : design.baseline; before.runs() != wanted)
       before = figures_of_picks(old_pool, std::span(old_runs).first(wanted), nullptr);
-    const auto all = verdict::compare_programs(
-        before, figures_of_picks(new_pool, std::span(new_runs).first(runs), &before), error, true, false);
-    if (std::ranges::any_of(all, &verdict::Change::worse)) return {Verdict::fail, runs};
-    if (runs == design.most || std::ranges::none_of(all, &verdict::Change::is_suspect))
-      return {std::ranges::any_of(all, &verdict::Change::unsure) ? Verdict::inconclusive : Verdict::pass,
-              runs};
+    const auto all = regression::compare_samples(
+        before, figures_of_picks(new_pool, std::span(new_runs).first(runs), &before), error);
+    if (std::ranges::any_of(all, &regression::Change::is_worse)) return {Verdict::fail, runs};
+    if (runs == design.most || std::ranges::none_of(all, &regression::Change::wants_more_runs))
+      return {
+          std::ranges::any_of(all, &regression::Change::is_undecided) ? Verdict::inconclusive : Verdict::pass,
+          runs};
   }
 }
 
@@ -171,7 +172,7 @@ void run_resampling(const Resampling& study) {
     const Pool with_tail = scaled(scaled(pool, "latency", 50, 100), "detection", 50, 100);
     unchanged.insert(unchanged.end(), {pool, with_tail});
     cli::print(fmt::format("\n{}: {} runs, {:.3f} commits in each\n", path, pool.latencies.size(),
-                           verdict::mean_of_runs(pool.figures.committed)));
+                           regression::mean_of_runs(pool.figures.committed)));
     print_change("none", pool, pool, study.checks);
     print_change("none, 1 run in 50 is 100 times slower", with_tail, with_tail, study.checks,
                  {kFullBaseline});
@@ -182,7 +183,7 @@ void run_resampling(const Resampling& study) {
     for (std::size_t row = 1; row < rows.size(); ++row) {
       const Pool worse = load(row);
       print_change(fmt::format("{}, {:.3f} commits", rows[row].settings.front().value,
-                               verdict::mean_of_runs(worse.figures.committed)),
+                               regression::mean_of_runs(worse.figures.committed)),
                    pool, worse, few);
     }
   }

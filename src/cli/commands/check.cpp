@@ -32,11 +32,12 @@
 #include "cli/runs/check_advice.hpp"
 #include "cli/runs/other_hearsay.hpp"
 #include "questions/check.hpp"
+#include "questions/compared_runs.hpp"
 #include "results/baseline/baseline.hpp"
+#include "results/regression/unpaired_test.hpp"
 #include "results/report/layout.hpp"
 #include "results/report/notes_text.hpp"
 #include "results/report/test_suite.hpp"
-#include "results/verdict/sequential.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/worlds.hpp"
@@ -77,8 +78,8 @@ std::vector<Comparison> work_of(const std::vector<std::string>& paths, const Ove
   if (options.is_recursive) tell_namesakes_apart(scenarios, options.baseline);
   for (Scenario& scenario : scenarios) {
     const bool simulated = runner::world_named(scenario.world).deterministic;
-    questions::Keys keys = scenario.files.empty()
-                               ? scenario::keys_of(*scenario.written)
+    regression::Keys keys =
+        scenario.files.empty() ? scenario::keys_of(*scenario.written)
                                : scenario::keys_of(scenario.file, known_with_servers(), overrides.settings());
     for (const auto& [key, usual] :
          scenario::keys_of(scenario::without_date_of_mounts(*scenario.written)))  // "KILL" is "kill"
@@ -92,7 +93,7 @@ std::vector<Comparison> work_of(const std::vector<std::string>& paths, const Ove
            fmt::format("has the same name as {}: {}; rename one, since a baseline finds scenarios by name",
                        first->second, quote(scenario.name))});
     const std::uint32_t runs =
-        simulated ? kRunsOfACheck : scenario.run.first_runs.value_or(verdict::kFirstRuns);
+        simulated ? kRunsOfACheck : scenario.run.first_runs.value_or(regression::kFirstRuns);
     all.push_back({std::move(scenario), std::move(keys), options.repeat.value_or(runs)});
     all.back().adds_runs = !options.repeat && !all.back().scenario.programs.command.empty();
     all.back().set = questions::watch_traffic(all.back().scenario);
@@ -240,12 +241,12 @@ void tell_heading_of_check(const std::vector<Comparison>& all, const CheckOption
         fmt::format("{} scenarios against {}{}{}", all.size(), options.baseline, both, options.against));
   }
   for (const Comparison& work : all)
-    options.outputs.say_line(
-        fmt::format("{}, {}, {} {}", report::heading_of(work.scenario),
-                    !work.adds_runs  ? shown_count(work.runs, "run")
-                    : options.update ? fmt::format("{} to {} runs", verdict::kFirstRuns, verdict::kMostRuns)
-                                     : fmt::format("{} or more runs", work.runs),
-                    options.update ? "into" : "against", work.against ? options.against : options.baseline));
+    options.outputs.say_line(fmt::format(
+        "{}, {}, {} {}", report::heading_of(work.scenario),
+        !work.adds_runs  ? shown_count(work.runs, "run")
+        : options.update ? fmt::format("{} to {} runs", regression::kFirstRuns, regression::kMostRuns)
+                         : fmt::format("{} or more runs", work.runs),
+        options.update ? "into" : "against", work.against ? options.against : options.baseline));
 }
 
 int check(const CheckOptions& options) {
@@ -317,7 +318,7 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
   add_repeat(command, options->repeat,
              fmt::format("Run each scenario N times, with seed, seed + 1, …, but never more often than in "
                          "the baseline; default: {}, {} for live nodes, and up to {} for programs",
-                         kRunsOfACheck, verdict::kFirstRuns, verdict::kMostRuns));
+                         kRunsOfACheck, regression::kFirstRuns, regression::kMostRuns));
   add_jobs(command, options->jobs);
   command.add_flag("--dry-run", options->dry_run, "Validate everything and start nothing");
   command.add_flag("--quiet", options->quiet, "Do not show progress");

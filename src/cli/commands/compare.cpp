@@ -18,10 +18,10 @@
 #include "cli/print.hpp"
 #include "cli/runs/rows.hpp"
 #include "models/theory/commit_chance.hpp"
-#include "questions/changes.hpp"
 #include "questions/compare.hpp"
+#include "questions/compared_runs.hpp"
+#include "results/regression/unpaired_test.hpp"
 #include "results/report/comparison.hpp"
-#include "results/verdict/sequential.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
@@ -165,7 +165,7 @@ void announce_work(const std::vector<Variant>& variants, const CompareOptions& o
       !variants.front().scenario.programs.command.empty())
     return options.rows.outputs.say_line(
         fmt::format("adding runs while a row looks worse: in virtual time {} to {} of each row",
-                    verdict::kFirstRuns, verdict::kMostRuns));
+                    regression::kFirstRuns, regression::kMostRuns));
   if (adds_runs(variants, options))
     return options.rows.outputs.say_line(fmt::format(
         "adding runs until the rows are decided: up to {} of each row, within a budget of {} runs{}",

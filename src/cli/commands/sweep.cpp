@@ -30,7 +30,7 @@
 #include "cli/shards/sweep_parts.hpp"
 #include "models/theory/commit_chance.hpp"
 #include "programs/checks/judge.hpp"
-#include "questions/changes.hpp"
+#include "questions/compared_runs.hpp"
 #include "questions/earlier_presets.hpp"
 #include "results/store/checksum.hpp"
 #include "results/store/part.hpp"

@@ -7,8 +7,8 @@
 #include "base/text.hpp"
 #include "cli/input/variants.hpp"
 #include "programs/checks/judge.hpp"
+#include "results/regression/unpaired_test.hpp"
 #include "results/report/layout.hpp"
-#include "results/verdict/sequential.hpp"
 #include "scenario/given_secrets.hpp"
 
 namespace hearsay::cli {
@@ -18,7 +18,7 @@ using questions::Comparison;
 
 /// Gives each option that has changed a key its value from the baseline.
 CheckOptions as_in_baseline(CheckOptions options, const Comparison& work) {
-  const questions::Keys& before = work.before.value().keys;
+  const regression::Keys& before = work.before.value().keys;
   std::vector<std::string> settings;
   for (const std::string& setting : options.overrides.set) {
     const std::string key(trimmed(std::string_view(setting).substr(0, setting.find('='))));
@@ -71,8 +71,8 @@ std::string steps_to_settle(const std::vector<Comparison>& all, const report::Ch
     looks_worse |= report::most_telling(check.changes) != nullptr;
     for (const measure::Finding& failure :
          checks::judge(check.result.scenario, check.result.outcome).failures())
-      if (failure.run >= verdict::kFirstRuns && !options.repeat)
-        to_accept = std::max<std::uint64_t>({to_accept, check.result.outcome.runs, verdict::kMostRuns});
+      if (failure.run >= regression::kFirstRuns && !options.repeat)
+        to_accept = std::max<std::uint64_t>({to_accept, check.result.outcome.runs, regression::kMostRuns});
   }
   const report::TextStyle style = options.outputs.style();
   std::string text;

@@ -42,7 +42,7 @@
 #include <string_view>
 
 #include "measure/method.hpp"
-#include "results/verdict/change.hpp"
+#include "results/regression/samples.hpp"
 
 namespace hearsay::baseline {
 
@@ -64,7 +64,7 @@ struct Block {
   std::string world;
   std::string commit;  ///< "all" or "alive"
   std::map<std::string, std::string> keys = {};
-  verdict::Figures figures = {};
+  regression::Samples figures = {};
   std::string time = {};     ///< "virtual" or "real" for a user's program; else empty
   bool clock_waits = false;  ///< Its live runs left out the lag of the machine.
   measure::Method method = measure::Method::present;

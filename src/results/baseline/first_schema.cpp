@@ -13,8 +13,8 @@ namespace hearsay::baseline {
 namespace {
 
 /// Returns `row`, which was read from `key` in `lines`, if it matches its total.
-verdict::Figures::Row totalled(std::optional<verdict::Figures::Row> row, const Object& lines,
-                               const Object& totals, const std::string& key) {
+regression::Samples::Row totalled(std::optional<regression::Samples::Row> row, const Object& lines,
+                                  const Object& totals, const std::string& key) {
   if (!row)
     lines.refuse(key,
                  "does not fit \"runs\" and \"versions\": measure again with --update into another file");
@@ -27,7 +27,7 @@ verdict::Figures::Row totalled(std::optional<verdict::Figures::Row> row, const O
 }  // namespace
 
 void read_first_schema(const Object& sample, std::uint64_t runs, std::uint64_t& numbers_left,
-                       verdict::Figures& figures) {
+                       regression::Samples& figures) {
   sample.allow({"committed", "within", "sent", "learned", "totals"});
   const Object within = sample.object("within");
   const std::uint64_t numbers = runs * (3 + within.size());

@@ -46,7 +46,7 @@ class Rows {
  public:
   Rows(std::uint64_t runs, std::uint64_t& left) : runs_(runs), left_(left) {}
 
-  verdict::Figures::Row read(const Object& object, const std::string& key, bool may_have_gaps = false) {
+  regression::Samples::Row read(const Object& object, const std::string& key, bool may_have_gaps = false) {
     if (runs_ > left_) object.refuse(key, "is one row too many: the baseline holds too many numbers");
     left_ -= runs_;
     auto found = decoded(object.text(key), runs_, may_have_gaps);
@@ -61,7 +61,7 @@ class Rows {
   std::uint64_t& left_;  // numbers of the whole file
 };
 
-void read_rows(const Object& object, Rows rows, verdict::Figures& figures) {
+void read_rows(const Object& object, Rows rows, regression::Samples& figures) {
   figures.committed = rows.read(object, "committed");
   figures.learned = rows.read(object, "learned");
   figures.reached = rows.read(object, "reached");
@@ -86,7 +86,7 @@ void read_rows(const Object& object, Rows rows, verdict::Figures& figures) {
   }
   if (object.has("findings")) {
     const Object findings = object.object("findings");
-    std::map<std::string, verdict::Figures::Row>& all = figures.findings.emplace();
+    std::map<std::string, regression::Samples::Row>& all = figures.findings.emplace();
     for (const std::string& signature : findings.keys()) all[signature] = rows.read(findings, signature);
     figures.slowest = rows.read(object, "slowest");
   }

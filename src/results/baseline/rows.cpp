@@ -51,7 +51,7 @@ std::string coded(const std::vector<std::uint64_t>& values, bool may_have_gaps) 
     while (at != values.end() && *at == *first) ++at;
     if (!line.empty()) line += ' ';
     if (at - first > 1) fmt::format_to(std::back_inserter(line), "{}*", at - first);
-    line += may_have_gaps && *first == verdict::kNotJudged ? "-" : fmt::to_string(*first);
+    line += may_have_gaps && *first == regression::kNotJudged ? "-" : fmt::to_string(*first);
   }
   return line;
 }
@@ -61,7 +61,7 @@ std::optional<std::vector<std::uint64_t>> decoded(std::string_view text, std::ui
   std::vector<std::uint64_t> values;
   values.reserve(count);
   Line line(text);
-  const auto next = [&] { return may_have_gaps && line.take('-') ? verdict::kNotJudged : line.number(); };
+  const auto next = [&] { return may_have_gaps && line.take('-') ? regression::kNotJudged : line.number(); };
   while (!line.at_end()) {
     std::optional<std::uint64_t> value = next();
     std::uint64_t times = 1;
@@ -94,13 +94,13 @@ std::optional<std::vector<std::uint64_t>> decoded_flags(std::string_view text, s
   return at == runs * versions ? std::optional(std::move(commits)) : std::nullopt;
 }
 
-std::uint64_t sum_of(const verdict::Figures& figures) {
+std::uint64_t sum_of(const regression::Samples& figures) {
   std::uint64_t sum = figures.seed + figures.nodes + figures.versions;
-  const auto add = [&sum](const verdict::Figures::Row& row) {
+  const auto add = [&sum](const regression::Samples::Row& row) {
     sum = std::accumulate(row.begin(), row.end(), sum);
   };
-  for (const verdict::Figures::Row* row : {&figures.committed, &figures.learned, &figures.reached,
-                                           &figures.sent, &figures.acknowledged, &figures.slowest})
+  for (const regression::Samples::Row* row : {&figures.committed, &figures.learned, &figures.reached,
+                                              &figures.sent, &figures.acknowledged, &figures.slowest})
     add(*row);
   for (const auto& [name, pace] : figures.pace)
     add(pace.committed), sum += static_cast<std::uint64_t>(pace.latency);

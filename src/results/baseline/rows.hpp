@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "results/verdict/change.hpp"
+#include "results/regression/samples.hpp"
 
 namespace hearsay::baseline {
 
@@ -16,7 +16,7 @@ namespace hearsay::baseline {
 std::string coded(const std::vector<std::uint64_t>& values, bool may_have_gaps = false);
 
 /// Reads exactly `count` numbers from such a line. Returns nothing if the line has any other form.
-/// If it `may_have_gaps`, "-" stands for verdict::kNotJudged.
+/// If it `may_have_gaps`, "-" stands for regression::kNotJudged.
 std::optional<std::vector<std::uint64_t>> decoded(std::string_view line, std::uint64_t count,
                                                   bool may_have_gaps = false);
 
@@ -26,6 +26,6 @@ std::optional<std::vector<std::uint64_t>> decoded_flags(std::string_view line, s
                                                         std::uint64_t versions);
 
 /// The sum of all numbers.
-std::uint64_t sum_of(const verdict::Figures& figures);
+std::uint64_t sum_of(const regression::Samples& figures);
 
 }  // namespace hearsay::baseline

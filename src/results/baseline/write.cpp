@@ -22,7 +22,7 @@ using Json = nlohmann::json;
 
 Json object(const Block& block) {
   if (!block.earlier.empty()) return Json::parse(block.earlier);
-  const verdict::Figures& figures = block.figures;
+  const regression::Samples& figures = block.figures;
   Json latency = Json::object();
   for (const auto& [name, pace] : figures.pace)
     latency[name] = {{"time", format_duration(pace.latency)}, {"committed", coded(pace.committed)}};

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "results/report/change_text.hpp"
 #include "results/report/report.hpp"
-#include "results/verdict/change.hpp"
 #include "results/verdict/verdict.hpp"
 
 namespace hearsay::report {
@@ -16,14 +16,14 @@ struct Check {
   Result result;
   std::string against;  ///< the baseline
   verdict::Verdict verdict = verdict::Verdict::inconclusive;
-  std::vector<verdict::Change> changes = {};
+  std::vector<regression::Change> changes = {};
   std::vector<std::string> told = {};     ///< what else has changed
   std::vector<std::string> reasons = {};  ///< why the verdict is at best inconclusive
   std::string show = {};                  ///< the command that shows a run, without its seed
   std::vector<std::string> gaps = {};     ///< what was not compared
   std::uint64_t advised_runs = 0;         ///< So many would decide it. 0: there is no such advice.
   bool needs_larger_baseline = false;
-  double visible_share = 0;  ///< See verdict::visible_share.
+  double visible_share = 0;  ///< See regression::visible_share.
 };
 
 /// The results of all scenarios of a command.
@@ -31,21 +31,6 @@ struct Checks {
   std::vector<Check> all;
   std::vector<Missing> missing = {};  ///< scenarios that could not be measured, or were not reached
 };
-
-/// "commit rate", "p50", "messages a run".
-std::string name(const verdict::Change& change);
-
-/// "99.8%", "200ms" or "never": `before` or `now` of a change.
-std::string shown_value(const verdict::Change& change, double value);
-
-/// "commit rate: 99.8% before, 97.1% now".
-std::string change_text(const verdict::Change& change);
-
-/// "The worst runs have the seeds 7, 12 and 30".
-std::string worst_runs(const verdict::Change& change);
-
-/// Returns the change whose worst run says most. It is null if nothing is worse, or may be so.
-const verdict::Change* most_telling(const std::vector<verdict::Change>& changes);
 
 Conclusion conclude(const Checks& checks);
 
@@ -64,8 +49,9 @@ std::string to_markdown(const Checks& checks, const WriteContext& context);
 
 /// An array of result objects, each with its `check`: against, verdict, told, reasons and subjects, each with
 /// subject, baseline, now, difference, low, high (null: not known), regression, and of a regression the seed
-/// and the command that show it.
-std::string to_json(const Checks& checks);
+/// and the command that show it. `metrics` has the status of each metric, and `notes` those of the
+/// conclusion.
+std::string to_json(const Checks& checks, const Conclusion& conclusion);
 
 /// A format that `hearsay check --NAME FILE` writes.
 using CheckFormat = FormatOf<Checks>;

@@ -1,3 +1,4 @@
+#include <array>
 #include <nlohmann/json.hpp>
 
 #include "results/report/check.hpp"
@@ -9,72 +10,106 @@ namespace hearsay::report {
 namespace {
 
 using Json = nlohmann::ordered_json;
-using verdict::Change;
+using regression::Change;
 
-/// Latencies are in milliseconds. Null if the latency falls on a lost version, and for an expectation.
+bool is_fraction(const Change& change) {
+  return change.has_values() &&
+         (change.kind == regression::Kind::rate || change.kind == regression::Kind::bound);
+}
+
+/// Times are in milliseconds. It is null if a side has no value, or an infinite one.
 Json value(const Change& change, double value) {
-  if (change.of == Change::Of::expectation || change.of == Change::Of::unjudged) return nullptr;
-  if (change.of != Change::Of::latency && change.of != Change::Of::wait) return value;
+  if (std::isnan(value)) return nullptr;
+  if (change.kind != regression::Kind::latency && change.kind != regression::Kind::time) return value;
   return value >= static_cast<double>(kNever) ? Json() : Json(value / kMillisecond);
 }
 
 /// The limits of a difference of shares. If no pair differs, the difference is at most the chance that one
 /// does.
 std::optional<verdict::Interval> limits_of(const Change& change) {
-  if (change.of != Change::Of::share) return {};
-  if (change.interval || change.pairs == 0) return change.interval;
-  const double most = verdict::upper_limit(change.fell + change.rose, change.pairs, kConfidence);
+  if (!is_fraction(change)) return {};
+  if (change.evidence.interval || change.evidence.pairs == 0) return change.evidence.interval;
+  const double most = verdict::upper_limit(change.evidence.worse_pairs + change.evidence.better_pairs,
+                                           change.evidence.pairs, kConfidence);
   return verdict::Interval{-most, most};
 }
 
 Json subject(const Check& check, const Change& change) {
   const std::optional<verdict::Interval> limits = limits_of(change);
   const auto limit = [&](double verdict::Interval::*end) { return limits ? Json(*limits.*end) : Json(); };
-  const auto of_pairs = [&](std::uint64_t count) { return change.pairs > 0 ? Json(count) : Json(); };
-  return {
-      {"subject", change.subject},
-      {"unit", "run"},
-      {"baseline", value(change, change.before)},
-      {"now", value(change, change.now)},
-      {"pairs", of_pairs(change.pairs)},
-      {"worse", of_pairs(change.fell)},
-      {"better", of_pairs(change.rose)},
-      {"p_value", nullptr},
-      {"adjusted_p_value", nullptr},
-      {"difference", change.of == Change::Of::share ? Json(change.now - change.before) : Json()},
-      {"low", limit(&verdict::Interval::low)},
-      {"high", limit(&verdict::Interval::high)},
-      {"confidence", kConfidence},
-      {"fresh", nullptr},
-      {"smallest", nullptr},
-      {"power", nullptr},
-      {"regression", change.worse},
-      {"seed", change.worse ? Json(change.seeds.front()) : Json()},
-      {"unsure", change.unsure},
-      {"seeds", change.worse || change.unsure ? Json(change.seeds) : Json::array()},
-      {"show", change.worse ? Json(check.show + " --seed " + std::to_string(change.seeds.front())) : Json()}};
+  const auto of_pairs = [&](std::uint64_t count) { return change.evidence.pairs > 0 ? Json(count) : Json(); };
+  return {{"subject", change.subject},
+          {"unit", "run"},
+          {"baseline", value(change, change.before)},
+          {"now", value(change, change.now)},
+          {"pairs", of_pairs(change.evidence.pairs)},
+          {"worse", of_pairs(change.evidence.worse_pairs)},
+          {"better", of_pairs(change.evidence.better_pairs)},
+          {"p_value", nullptr},
+          {"adjusted_p_value", nullptr},
+          {"difference", is_fraction(change) ? Json(change.now - change.before) : Json()},
+          {"low", limit(&verdict::Interval::low)},
+          {"high", limit(&verdict::Interval::high)},
+          {"confidence", kConfidence},
+          {"fresh", nullptr},
+          {"smallest", nullptr},
+          {"power", nullptr},
+          {"regression", change.is_worse()},
+          {"seed", change.is_worse() ? Json(change.seeds.front()) : Json()},
+          {"unsure", change.is_undecided()},
+          {"seeds", change.is_worse() || change.is_undecided() ? Json(change.seeds) : Json::array()},
+          {"show", change.is_worse() ? Json(check.show + " --seed " + std::to_string(change.seeds.front()))
+                                     : Json()}};
 }
 
 Json object(const Check& check) {
-  const Json subjects = array_of(check.changes, [&](const Change& change) { return subject(check, change); });
+  Json subjects = Json::array();
+  for (const Change& change : check.changes)
+    if (change.has_values() || change.is_worse()) subjects.push_back(subject(check, change));
   std::vector<std::string> told = check.told;
-  for (const auto& more : {check.gaps, verdict::caveats_of(check.result.scenario, check.result.outcome),
+  for (const auto& more : {check.gaps, sentences_on(regression::Status::not_compared, check.changes),
+                           verdict::caveats_of(check.result.scenario, check.result.outcome),
                            failing_expectations(check.result.judgement)})
     told.insert(told.end(), more.begin(), more.end());
   Json shown = result_object(check.result);
   shown["check"] = {{"against", check.against},
-                    {"alpha", verdict::kFalseAlarm},
+                    {"alpha", regression::kFalseAlarm},
                     {"verdict", verdict::to_string(check.verdict)},
                     {"told", told},
                     {"reasons", check.reasons},
-                    {"subjects", subjects}};
+                    {"subjects", subjects},
+                    {"metrics", metrics_array(check.changes)}};
   return shown;
 }
 
 }  // namespace
 
-std::string to_json(const Checks& checks) {
-  return json_text(with_errors(array_of(checks.all, object), checks.missing));
+Json metrics_array(const std::vector<Change>& changes) {
+  constexpr std::array kKinds = {"rate", "bound", "latency", "time", "count", "messages", "signature"};
+  return array_of(changes, [&](const Change& change) -> Json {
+    return {{"metric", change.subject},
+            {"kind", kKinds.at(static_cast<std::size_t>(change.kind))},
+            {"baseline", value(change, change.before)},
+            {"now", value(change, change.now)},
+            {"status", to_string(change.status)},
+            {"reason", to_string(change.reason)},
+            {"explanation", explanation_of(change)}};
+  });
+}
+
+Json notes_array(const Conclusion& conclusion, std::size_t part) {
+  constexpr std::array kLevels = {"failure", "inconclusive", "warning", "not checked"};
+  return array_of(conclusion.notes_on(part), [&](const Note& note) -> Json {
+    return {{"level", kLevels.at(static_cast<std::size_t>(note.level))},
+            {"text", note.sentence()},
+            {"command", note.command.empty() ? Json() : Json(note.command)}};
+  });
+}
+
+std::string to_json(const Checks& checks, const Conclusion& conclusion) {
+  Json all = array_of(checks.all, object);
+  for (std::size_t i = 0; i < all.size(); ++i) all[i]["notes"] = notes_array(conclusion, i);
+  return json_text(with_errors(std::move(all), checks.missing));
 }
 
 }  // namespace hearsay::report

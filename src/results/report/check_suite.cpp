@@ -9,10 +9,10 @@ namespace {
 
 using End = TestCase::End;
 
-TestCase subject_case(const Check& check, const verdict::Change& change) {
+TestCase subject_case(const Check& check, const regression::Change& change) {
   TestCase shown = {.name = name(change) + " no worse", .where = {.file = check.result.scenario.file}};
   shown.details = change_text(change) + '\n';
-  if (!change.worse) return shown;
+  if (!change.is_worse()) return shown;
   shown.end = End::fail;
   shown.type = "fail";
   shown.message = change_text(change);
@@ -32,7 +32,8 @@ std::vector<TestSuite> test_suites(const Checks& checks) {
     result.judgement.reasons = check.reasons;
     TestSuite suite = test_suite(result);
     suite.properties.emplace_back("against", printable(check.against));
-    for (const verdict::Change& change : check.changes) suite.cases.push_back(subject_case(check, change));
+    for (const regression::Change& change : check.changes)
+      if (change.has_values() || change.is_worse()) suite.cases.push_back(subject_case(check, change));
     suites.push_back(std::move(suite));
   }
   for (const Missing& missing : checks.missing) suites.push_back(test_suite(missing));

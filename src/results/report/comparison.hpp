@@ -9,15 +9,15 @@
 
 #include "base/setting.hpp"
 #include "measure/method.hpp"
+#include "results/regression/change.hpp"
 #include "results/report/loss_words.hpp"
 #include "results/report/report.hpp"
-#include "results/verdict/change.hpp"
 
 namespace hearsay::report {
 
 /// How a row compares with the reference.
 struct Standing {
-  std::vector<verdict::Change> changes;                   ///< from the reference to the row
+  std::vector<regression::Change> changes;                ///< from the reference to the row
   enum class Is { better, worse, alike } is = Is::alike;  ///< alike: no sure difference, or a trade-off
   std::string in = {};                                    ///< the subject of the first change that decides it
 };
@@ -53,7 +53,7 @@ struct Comparison {
   std::size_t looks = 1;
   std::string advice = {};  ///< What would decide the rows that may be worse. It is empty if none may.
   bool has_gate = false;
-  double visible_share = 0;  ///< See verdict::visible_share.
+  double visible_share = 0;  ///< See regression::visible_share.
 };
 
 Conclusion conclude(const Comparison& comparison);
@@ -73,7 +73,7 @@ std::string to_text(const Comparison& comparison, const WriteContext& context);
 /// An array of result objects, each with its `settings`, `reference` (whether it is that), `versus_reference`
 /// (null for the reference itself, and where that has not been measured), `theory` (null where it is not
 /// known) and `winner`.
-std::string to_json(const Comparison& comparison);
+std::string to_json(const Comparison& comparison, const Conclusion& conclusion);
 
 /// One row per setting, under a header line (RFC 4180): scenario, the keys that vary, world, runs, versions,
 /// commit_rate, low, high, p50_ms, p90_ms, p99_ms (empty: it falls on a lost version), coverage, per_version,

@@ -34,10 +34,11 @@ std::string points(double difference) {
 std::string difference_cell(const Row& row) {
   if (row.reference) return "reference";
   if (commits_of(row) == nullptr) return "-";
-  const verdict::Change& commits = *commits_of(row);
+  const regression::Change& commits = *commits_of(row);
   std::string text = points(commits.now - commits.before);
-  if (commits.interval)
-    text += fmt::format(" ({}..{})", points(commits.interval->low), points(commits.interval->high));
+  if (commits.evidence.interval)
+    text += fmt::format(" ({}..{})", points(commits.evidence.interval->low),
+                        points(commits.evidence.interval->high));
   return text;
 }
 
@@ -45,7 +46,7 @@ std::string difference_cell(const Row& row) {
 std::string remark(const std::optional<Standing>& standing) {
   if (!standing || standing->is == Standing::Is::alike) return "";
   const std::string& in = standing->in;
-  if (std::ranges::count(standing->changes, verdict::Change::Of::signature, &verdict::Change::of) > 0)
+  if (std::ranges::count(standing->changes, regression::Reason::new_bug, &regression::Change::reason) > 0)
     return "worse: a new failure";
   const std::string_view what = in == "commit_rate" ? "commits"
                                 : in == "coverage"  ? "nodes reached"
@@ -139,9 +140,10 @@ bool has_versions(const Comparison& comparison) {
          });
 }
 
-const verdict::Change* commits_of(const Row& row) {
+const regression::Change* commits_of(const Row& row) {
   const bool is_compared = row.standing && !row.standing->changes.empty() &&
-                           row.standing->changes.front().subject == "commit_rate";
+                           row.standing->changes.front().subject == "commit_rate" &&
+                           row.standing->changes.front().has_values();
   return is_compared ? &row.standing->changes.front() : nullptr;
 }
 
@@ -161,8 +163,8 @@ std::string_view to_string(Standing::Is is) {
 // Statistics in Medicine 17 (1998), 873-890. The distances from each rate to its limits are squared and
 // added.
 verdict::Interval difference_limits(const Comparison& comparison, const Row& row) {
-  const verdict::Change& commits = row.standing->changes.front();
-  if (commits.interval) return *commits.interval;
+  const regression::Change& commits = row.standing->changes.front();
+  if (commits.evidence.interval) return *commits.evidence.interval;
   const auto reference = std::ranges::find_if(comparison.rows, &Row::reference);
   if (reference == comparison.rows.end()) return {-1, 1};
   const verdict::Interval before = verdict::CommitRate(reference->result.outcome).interval();

@@ -55,6 +55,6 @@ std::vector<const checks::Figure*> figures_in(const Comparison& comparison);
 std::optional<measure::Tally> tally_of(const checks::Figure& figure, const Row& row);
 
 /// How the commit rate of a row differs from that of the reference; null: that is not known.
-const verdict::Change* commits_of(const Row& row);
+const regression::Change* commits_of(const Row& row);
 
 }  // namespace hearsay::report

@@ -47,7 +47,7 @@ void add_standing(const Comparison& comparison, const Row& row, std::vector<std:
                                                 : ""});
     return;
   }
-  const verdict::Change& commits = row.standing->changes.front();
+  const regression::Change& commits = row.standing->changes.front();
   values.push_back(fmt::format("{}", commits.now - commits.before));
   const verdict::Interval limits = difference_limits(comparison, row);
   values.insert(values.end(), {fmt::format("{}", limits.low), fmt::format("{}", limits.high)});

@@ -17,7 +17,7 @@ Json settings(const Row& row) {
 }
 
 Json commit_difference(const Comparison& comparison, const Row& row) {
-  const verdict::Change* commits = commits_of(row);
+  const regression::Change* commits = commits_of(row);
   if (commits == nullptr) return nullptr;
   const verdict::Interval limits = difference_limits(comparison, row);
   return {{"difference", commits->now - commits->before},
@@ -32,7 +32,8 @@ Json versus_reference(const Comparison& comparison, const Row& row) {
   return {{"commit_rate", commit_difference(comparison, row)},
           {"p_value", nullptr},
           {"adjusted_p_value", nullptr},
-          {"standing", to_string(standing->is)}};
+          {"standing", to_string(standing->is)},
+          {"metrics", metrics_array(standing->changes)}};
 }
 
 Json object(const Comparison& comparison, const Row& row) {
@@ -48,10 +49,10 @@ Json object(const Comparison& comparison, const Row& row) {
 
 }  // namespace
 
-std::string to_json(const Comparison& comparison) {
-  return json_text(
-      with_errors(array_of(comparison.rows, [&](const Row& row) { return object(comparison, row); }),
-                  comparison.missing));
+std::string to_json(const Comparison& comparison, const Conclusion& conclusion) {
+  Json all = array_of(comparison.rows, [&](const Row& row) { return object(comparison, row); });
+  for (std::size_t i = 0; i < all.size(); ++i) all[i]["notes"] = notes_array(conclusion, i);
+  return json_text(with_errors(std::move(all), comparison.missing));
 }
 
 }  // namespace hearsay::report

@@ -16,8 +16,8 @@ std::string title(const Row& row) {
 
 TestCase difference_case(const Row& row, const std::string& command) {
   TestCase shown = {.name = "not worse than the reference", .where = {.file = row.result.scenario.file}};
-  for (const verdict::Change& change : row.standing->changes)
-    if (change.worse) shown.message += (shown.message.empty() ? "" : "; ") + change_text(change);
+  for (const regression::Change& change : row.standing->changes)
+    if (change.is_worse()) shown.message += (shown.message.empty() ? "" : "; ") + change_text(change);
   if (shown.message.empty()) shown.message = "nothing is worse";
   shown.details = shown.message + '\n';
   if (row.standing->is != Standing::Is::worse) return shown;

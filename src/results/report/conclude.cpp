@@ -57,25 +57,30 @@ Notes notes_of_compared(const Result& result) {
   return notes;
 }
 
-/// Adds one note on all changes that are worse, or else on those that may be. `show` runs a seed.
-void add_changes(const std::vector<verdict::Change>& changes, std::string_view other, const std::string& show,
-                 Notes& notes) {
-  const verdict::Change* const worst = most_telling(changes);
+/// Tells what is excused or not compared. One more note has all that is worse, or else all that may be.
+/// `show` runs a seed.
+void add_changes(const std::vector<regression::Change>& changes, std::string_view other,
+                 const std::string& show, Notes& notes) {
+  for (std::string& text : sentences_on(regression::Status::excused, changes))
+    notes.push_back({Level::warning, std::move(text)});
+  for (std::string& text : sentences_on(regression::Status::not_compared, changes))
+    notes.push_back({Level::not_checked, std::move(text)});
+  const regression::Change* const worst = most_telling(changes);
   if (worst == nullptr) return;
   std::vector<std::string> texts = {change_text(*worst)};
-  for (const verdict::Change& change : changes)
-    if (change.subject != worst->subject && (worst->worse ? change.worse : change.unsure))
+  for (const regression::Change& change : changes)
+    if (change.subject != worst->subject && (worst->is_worse() ? change.is_worse() : change.is_undecided()))
       texts.push_back(change_text(change));
   constexpr std::size_t kMostNamed = 3;  // One cause often moves all metrics of traffic.
   if (const std::size_t all = texts.size(); all > kMostNamed + 1) {
     texts.resize(kMostNamed);
     texts.push_back(fmt::format("and {} more metrics, which --details shows", all - kMostNamed));
   }
-  notes.push_back({.level = worst->worse ? Level::failure : Level::inconclusive,
-                   .text = fmt::format("it {} worse than {}: {}. {}", worst->worse ? "is" : "may be", other,
-                                       fmt::join(texts, "; "), worst_runs(*worst)),
+  notes.push_back({.level = worst->is_worse() ? Level::failure : Level::inconclusive,
+                   .text = fmt::format("it {} worse than {}: {}. {}", worst->is_worse() ? "is" : "may be",
+                                       other, fmt::join(texts, "; "), worst_runs(*worst)),
                    .command = show.empty() ? "" : fmt::format("{} --seed {}", show, worst->seeds.front()),
-                   .has_case = worst->worse});
+                   .has_case = worst->is_worse()});
 }
 
 /// Says how much a pass could see.
@@ -115,11 +120,11 @@ bool lacks_traffic_after_load(const Result& result) {
 /// Rows are meant to differ. So without a gate, only a new failure makes a worse row worth a note.
 Notes notes_of_row(const Row& row, bool has_gate) {
   Notes notes;
-  std::vector<verdict::Change> changes =
-      row.standing ? row.standing->changes : std::vector<verdict::Change>();
+  std::vector<regression::Change> changes =
+      row.standing ? row.standing->changes : std::vector<regression::Change>();
   if (!has_gate)
     std::erase_if(changes,
-                  [](const verdict::Change& each) { return each.of != verdict::Change::Of::signature; });
+                  [](const regression::Change& each) { return each.reason != regression::Reason::new_bug; });
   add_changes(changes, "the reference", has_gate ? row.show : "", notes);
   std::ranges::copy_if(notes_of_compared(row.result), std::back_inserter(notes),
                        [](const Note& note) { return note.topic != kTopicOfModel; });

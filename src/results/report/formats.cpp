@@ -13,8 +13,11 @@ constexpr std::string_view kSlide = "a picture with the result as its headline";
 constexpr std::string_view kSlidePage = "the same picture as an HTML page";
 
 template <typename Subject>
-std::string write_json(const Subject& subject, const WriteContext&) {
-  return to_json(subject);
+std::string write_json(const Subject& subject, const WriteContext& context) {
+  if constexpr (requires { to_json(subject, context.conclusion); })
+    return to_json(subject, context.conclusion);
+  else
+    return to_json(subject);
 }
 
 template <typename Subject>

@@ -50,9 +50,8 @@ void Masking::mask(verdict::Judged& judged) const {
   mask_names(judged.that);
 }
 
-void Masking::mask(verdict::Change& change) const {
-  if (change.of == verdict::Change::Of::signature || change.of == verdict::Change::Of::finding)
-    mask_names(change.subject);
+void Masking::mask(regression::Change& change) const {
+  if (change.kind == regression::Kind::signature) mask_names(change.subject);
 }
 
 void Masking::mask(Result& result) const {

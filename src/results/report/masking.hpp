@@ -34,7 +34,7 @@ class Masking {
   void mask(measure::Finding& finding) const;
   void mask(measure::Programs& programs) const;
   void mask(verdict::Judged& judged) const;
-  void mask(verdict::Change& change) const;
+  void mask(regression::Change& change) const;
   void mask(Result& result) const;
   void mask(Missing& missing) const;
   void mask(Results& results) const;

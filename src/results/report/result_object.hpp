@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "measure/loss.hpp"
+#include "results/regression/change.hpp"
 #include "results/report/report.hpp"
 
 namespace hearsay::report {
@@ -29,6 +30,12 @@ nlohmann::ordered_json programs_object(const measure::Programs& programs, const 
 
 /// Has a key for each unit of loss. It is null if the nodes have no such traffic.
 nlohmann::ordered_json losses_object(const measure::Losses& losses);
+
+/// Has the status and the reason of each metric.
+nlohmann::ordered_json metrics_array(const std::vector<regression::Change>& changes);
+
+/// Has the notes that concern one scenario or row.
+nlohmann::ordered_json notes_array(const Conclusion& conclusion, std::size_t part);
 
 /// Appends an object to the array for each scenario that could not run.
 nlohmann::ordered_json with_errors(nlohmann::ordered_json array, const std::vector<Missing>& missing);

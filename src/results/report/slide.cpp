@@ -153,11 +153,12 @@ std::string subject_of(const Comparison& comparison) {
 }
 
 /// The changes for which a row is worse than the reference.
-std::vector<verdict::Change> regressions_of(const Row& row) {
-  std::vector<verdict::Change> all = row.standing ? row.standing->changes : std::vector<verdict::Change>();
-  std::erase_if(all, [](const verdict::Change& each) { return !each.worse; });
+std::vector<regression::Change> regressions_of(const Row& row) {
+  std::vector<regression::Change> all =
+      row.standing ? row.standing->changes : std::vector<regression::Change>();
+  std::erase_if(all, [](const regression::Change& each) { return !each.is_worse(); });
   std::ranges::stable_partition(
-      all, [](const verdict::Change& each) { return each.of == verdict::Change::Of::signature; });
+      all, [](const regression::Change& each) { return each.reason == regression::Reason::new_bug; });
   return all;
 }
 
@@ -180,7 +181,7 @@ std::vector<const checks::Figure*> figures_to_plot(const Comparison& comparison)
   });
   std::ranges::stable_sort(all, {}, [&](const checks::Figure* figure) {
     const auto is_worse = [figure](const Row& row) {
-      return std::ranges::count(regressions_of(row), figure->name, &verdict::Change::subject) > 0;
+      return std::ranges::count(regressions_of(row), figure->name, &regression::Change::subject) > 0;
     };
     return std::pair(figure->rank > 0 && std::ranges::none_of(comparison.rows, is_worse), figure->rank);
   });
@@ -201,9 +202,9 @@ bool tell_worse_row(const Comparison& comparison, const std::string& key, const 
       worse = &row;
   if (worse == nullptr) return false;
   std::vector<std::string> losses;
-  for (const verdict::Change& each : regressions_of(*worse))
-    losses.push_back(each.of == verdict::Change::Of::signature ? "a new failure"
-                     : each.of == verdict::Change::Of::expectation
+  for (const regression::Change& each : regressions_of(*worse))
+    losses.push_back(each.reason == regression::Reason::new_bug ? "a new failure"
+                     : each.reason == regression::Reason::new_expectation
                          ? change_text(each)
                          : fmt::format("{} from {} to {}", name(each), shown_value(each, each.before),
                                        shown_value(each, each.now)));

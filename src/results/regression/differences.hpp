@@ -6,7 +6,7 @@
 
 #include "results/verdict/intervals.hpp"
 
-namespace hearsay::verdict {
+namespace hearsay::regression {
 
 /// Tests the differences between pairs of runs. The two runs of a pair have the same seed, one before and one
 /// after a change.
@@ -30,7 +30,7 @@ class Differences {
 
   /// The expected difference lies within these limits in 19 of 20 cases. Nothing if too few differences are
   /// not 0.
-  std::optional<Interval> interval() const;
+  std::optional<verdict::Interval> interval() const;
 
   /// The least number of pairs that can show anything.
   static std::uint64_t least_count(double error);
@@ -44,4 +44,4 @@ class Differences {
   std::map<double, std::uint64_t> sizes_;  // how often each nonzero size of difference came
 };
 
-}  // namespace hearsay::verdict
+}  // namespace hearsay::regression

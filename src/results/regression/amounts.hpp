@@ -5,10 +5,9 @@
 #include <algorithm>
 #include <cstdint>
 #include <numeric>
+#include <vector>
 
-#include "results/verdict/change.hpp"
-
-namespace hearsay::verdict {
+namespace hearsay::regression {
 
 /// An amount that is this many times greater is outsized. A gain excuses that much traffic.
 inline constexpr int kSeveralTimes = 3;
@@ -30,7 +29,12 @@ double median_of_runs(std::vector<Value> row) {
   return static_cast<double>(*middle);
 }
 
+inline double p90_of_runs(std::vector<double> values) {
+  std::ranges::sort(values);
+  return values[values.size() * 9 / 10];
+}
+
 /// Returns the count, or a small one in place of a smaller one. A ratio of very small counts says nothing.
 inline double at_least_small(double count) { return std::max(count, 10.0); }
 
-}  // namespace hearsay::verdict
+}  // namespace hearsay::regression

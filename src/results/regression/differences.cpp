@@ -1,10 +1,10 @@
-#include "results/verdict/differences.hpp"
+#include "results/regression/differences.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <vector>
 
-namespace hearsay::verdict {
+namespace hearsay::regression {
 namespace {
 
 double log_cosh(double x) { return x + std::log1p(std::exp(-2 * x)) - std::log(2.0); }
@@ -49,16 +49,16 @@ std::uint64_t Differences::count_to_show(double error) const {
       std::ceil(static_cast<double>(count_) * std::max(1.0, std::log(error) / log_chernoff())));
 }
 
-std::optional<Interval> Differences::interval() const {
+std::optional<verdict::Interval> Differences::interval() const {
   if (count_ < 2 || squares_ == 0) return {};
   const auto count = static_cast<double>(count_);
   const double variance = std::max(0.0, squares_ - sum_ * sum_ / count) / (count - 1);
   const double margin = student(count - 1) * std::sqrt(variance / count);
-  return Interval{mean() - margin, mean() + margin};
+  return verdict::Interval{mean() - margin, mean() + margin};
 }
 
 std::uint64_t Differences::least_count(double error) {
   return static_cast<std::uint64_t>(std::max(1.0, std::ceil(-std::log2(error))));
 }
 
-}  // namespace hearsay::verdict
+}  // namespace hearsay::regression

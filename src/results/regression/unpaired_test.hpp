@@ -1,6 +1,6 @@
 #pragma once
 
-// The rule that decides whether a metric of a program got worse. docs/ci.md states it for users.
+// The test for programs. Any change to a program gives a seed another run, so the sides are two groups.
 //
 // Each value of the baseline is a threshold. Fisher's exact test compares the old runs above it with the new
 // runs that exceed it by the margin. The least of these p-values is a score, and not a rate of false alarms.
@@ -10,9 +10,9 @@
 #include <cstdint>
 #include <vector>
 
-#include "results/verdict/change.hpp"
+#include "results/regression/metrics.hpp"
 
-namespace hearsay::verdict {
+namespace hearsay::regression {
 
 /// A scenario of programs takes so many parts of the error of a command, however many metrics it has.
 inline constexpr std::size_t kPartsOfProgram = 10;
@@ -21,23 +21,17 @@ inline constexpr std::size_t kPartsOfProgram = 10;
 inline constexpr std::uint32_t kFirstRuns = 50;
 inline constexpr std::uint32_t kMostRuns = 200;
 
-/// One metric of each run that has judged it. More is worse.
-struct Samples {
-  std::vector<double> before = {};
-  std::vector<double> now = {};
-  double margin = 1;  ///< A new run must exceed a threshold by this factor.
-};
+/// Returns the least p-value over all thresholds. A new run must exceed a threshold by the factor `margin`.
+double score_of(Values before, Values now, double margin = 1);
 
-/// Returns the least p-value over all thresholds.
-double score_of(Samples samples);
-
-class SequentialRule {
+class UnpairedTest {
  public:
   /// `error` is one part of the command's error. Both sides have at least `runs`.
-  SequentialRule(double error, std::size_t runs);
+  UnpairedTest(double error, std::size_t runs);
 
-  /// Sets `worse`, `unsure` and `is_suspect`. A suspect change asks for more runs.
-  void judge(const Samples& samples, Change& change) const;
+  /// Traffic may grow by the factor `excused`, unless that is 0. With `repeats_seeds`, an unchanged program
+  /// repeats the old runs.
+  Evidence weigh(const Metric& metric, double excused, bool repeats_seeds) const;
 
   /// A change that makes this share of the runs worse than all earlier ones is no pass in 19 of 20 commands.
   /// The pairs have the runs of both sides at the first look, and at the last one.
@@ -45,6 +39,8 @@ class SequentialRule {
   double visible_share(Runs first, Runs last) const;
 
  private:
+  Strength loss_in(const Values& before, const Values& now, double margin) const;
+
   double fails_;
   double doubts_;
   double doubts_outliers_;
@@ -60,4 +56,4 @@ inline std::uint64_t more_runs_than(std::uint64_t runs) {
 /// steps of one run of each scenario or row.
 std::uint32_t affordable_runs(std::uint64_t work);
 
-}  // namespace hearsay::verdict
+}  // namespace hearsay::regression

@@ -1,6 +1,6 @@
 // What counts as worse.
 
-#include "results/verdict/change.hpp"
+#include "results/regression/decide.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,11 +8,11 @@
 #include <functional>
 #include <random>
 
-#include "results/verdict/comparable.hpp"
-#include "results/verdict/differences.hpp"
-#include "tests/verdict/samples.hpp"
+#include "results/regression/differences.hpp"
+#include "results/regression/old_samples.hpp"
+#include "tests/regression/sides.hpp"
 
-namespace hearsay::verdict {
+namespace hearsay::regression {
 namespace {
 
 using ::testing::ElementsAre;
@@ -43,8 +43,8 @@ measure::Outcome runs(const std::function<void(std::uint32_t run, measure::Outco
 std::vector<std::string> worse(const measure::Outcome& before, const measure::Outcome& now) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
   std::vector<std::string> all;
-  for (const Change& change : changes(figures_of(scenario, before), scenario, now, kAlarm))
-    if (change.worse) all.push_back(change.subject);
+  for (const Change& change : changes(samples_of(scenario, before), scenario, now, kAlarm))
+    if (change.is_worse()) all.push_back(change.subject);
   return all;
 }
 
@@ -75,9 +75,9 @@ TEST(Change, FewerRunsAreShownBesideTheSameRunsOfTheBaseline) {
   };
   const scenario::Scenario scenario = expecting({"lost == 0"});
   for (const Change& change :
-       changes(figures_of(scenario, runs(late_loss)), scenario, runs({}, 50), kAlarm)) {
-    EXPECT_EQ(change.is_of_more_runs, change.of == Change::Of::latency) << change.subject;
-    EXPECT_TRUE(change.is_of_more_runs || change.before == change.now) << change.subject;
+       changes(samples_of(scenario, runs(late_loss)), scenario, runs({}, 50), kAlarm)) {
+    EXPECT_EQ(change.runs_before > change.runs_now, change.kind == Kind::latency) << change.subject;
+    EXPECT_TRUE(change.runs_before > change.runs_now || change.before == change.now) << change.subject;
   }
 }
 
@@ -86,8 +86,8 @@ TEST(Change, FewerRunsAreShownBesideTheSameRunsOfTheBaseline) {
 TEST(Change, AsManyAreCountedAsAreJudged) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
   const measure::Outcome outcome = runs();
-  const Figures before = figures_of(scenario, outcome);
-  EXPECT_EQ(count_changes(before, outcome), changes(before, scenario, outcome, kAlarm).size());
+  const Samples before = samples_of(scenario, outcome);
+  EXPECT_EQ(parts_of_error(before, outcome), changes(before, scenario, outcome, kAlarm).size());
 }
 
 TEST(Change, LossesAreFoundAndTheirAbsenceIsNoRegression) {
@@ -101,7 +101,7 @@ TEST(Change, LossesAreFoundAndTheirAbsenceIsNoRegression) {
 
 Change change_of(const std::string& subject, const measure::Outcome& before, const measure::Outcome& now) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
-  const std::vector<Change> all = changes(figures_of(scenario, before), scenario, now, kAlarm);
+  const std::vector<Change> all = changes(samples_of(scenario, before), scenario, now, kAlarm);
   return *std::ranges::find(all, subject, &Change::subject);
 }
 
@@ -110,11 +110,11 @@ TEST(Change, AStormInFewRunsIsNoPass_AndItsAdviceDecides) {
     if (run % 25 == 7) sends(5'000 + run)(run, one);
   };
   const Change few = change_of("messages.sent", runs({}, 50), runs(storms, 50));
-  EXPECT_FALSE(few.worse);
-  EXPECT_TRUE(few.unsure);
+  EXPECT_FALSE(few.is_worse());
+  EXPECT_TRUE(few.is_undecided());
   EXPECT_THAT(few.seeds, ElementsAre(33, 8));
-  const auto advised = static_cast<std::uint32_t>(few.runs);
-  EXPECT_TRUE(change_of("messages.sent", runs({}, advised), runs(storms, advised)).worse);
+  const auto advised = static_cast<std::uint32_t>(few.evidence.runs_to_decide);
+  EXPECT_TRUE(change_of("messages.sent", runs({}, advised), runs(storms, advised)).is_worse());
 }
 
 TEST(Change, ATailOfFewRunsIsNoPass) {
@@ -123,8 +123,8 @@ TEST(Change, ATailOfFewRunsIsNoPass) {
         if (run % 25 == 0) slower_by(10)(run, one);
       },
       50);
-  EXPECT_TRUE(change_of("commit_latency.p99", runs({}, 50), slow).unsure);
-  EXPECT_FALSE(change_of("commit_latency.p50", runs({}, 50), slow).unsure);
+  EXPECT_TRUE(change_of("commit_latency.p99", runs({}, 50), slow).is_undecided());
+  EXPECT_FALSE(change_of("commit_latency.p50", runs({}, 50), slow).is_undecided());
 }
 
 TEST(Change, AGainExcusesThreeTimesTheTraffic_AndMoreOnlyInProportion) {
@@ -133,7 +133,7 @@ TEST(Change, AGainExcusesThreeTimesTheTraffic_AndMoreOnlyInProportion) {
                        slower_by(latency)(run, one);
                        sends(messages)(run, one);
                      }))
-        .worse;
+        .is_worse();
   };
   EXPECT_FALSE(is_worse(0.5, 290));
   EXPECT_TRUE(is_worse(0.5, 310));
@@ -148,11 +148,11 @@ TEST(Change, VersionsWithoutARecordAreNoLosses) {
   };
   scenario::Scenario scenario = expecting({"lost == 0"});
   scenario.publish.versions = 10;
-  const Figures before = figures_of(scenario, runs(some));
+  const Samples before = samples_of(scenario, runs(some));
   EXPECT_EQ(before.versions, 10U);
-  EXPECT_EQ(before.committed, Figures::Row(kRuns, 10));
+  EXPECT_EQ(before.committed, Samples::Row(kRuns, 10));
   for (const Change& change : changes(before, scenario, runs(), kAlarm))
-    EXPECT_FALSE(change.worse) << change.subject;
+    EXPECT_FALSE(change.is_worse()) << change.subject;
 }
 
 TEST(Change, ATenthOfLatencyIsAllowed) {
@@ -167,7 +167,7 @@ TEST(Change, AnExpectationHeldWhereItsBoundWasMet) {
   const measure::Outcome outcome = runs([](std::uint32_t, measure::Outcome& one) { lose(one.versions[3]); });
   const auto held_before = [&](const char* that) {
     const scenario::Scenario scenario = expecting({that});
-    return held(figures_of(scenario, outcome), scenario, 0);
+    return held(samples_of(scenario, outcome), scenario.expectations[0]);
   };
   EXPECT_TRUE(held_before("commit_rate >= 90%"));
   EXPECT_FALSE(held_before("commit_rate >= 91%"));
@@ -249,11 +249,11 @@ TEST(Change, FewerAcknowledgedVersionsAreWorse) {
   scenario.publish.versions = 10;
   const auto worse_than = [&](std::size_t before, std::size_t now) {
     std::vector<std::string> all;
-    const Figures figures = figures_of(scenario, acknowledging(before));
+    const Samples figures = samples_of(scenario, acknowledging(before));
     const std::vector<Change> found = changes(figures, scenario, acknowledging(now), kAlarm);
 
     for (const Change& change : found)
-      if (change.worse) all.push_back(change.subject);
+      if (change.is_worse()) all.push_back(change.subject);
     return all;
   };
   EXPECT_THAT(worse_than(9, 9), IsEmpty());
@@ -263,7 +263,7 @@ TEST(Change, FewerAcknowledgedVersionsAreWorse) {
 
 TEST(Change, ARegressionNamesTheRunThatShowsItMost) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
-  const Figures before = figures_of(scenario, runs());
+  const Samples before = samples_of(scenario, runs());
   const measure::Outcome lossy = runs([](std::uint32_t run, measure::Outcome& one) {
     for (std::uint32_t i = 0; i < (run == 42 ? 5U : 1U); ++i) lose(one.versions[i]);
   });
@@ -272,8 +272,8 @@ TEST(Change, ARegressionNamesTheRunThatShowsItMost) {
   EXPECT_EQ(all.front().seeds.at(0), 43U);
   EXPECT_DOUBLE_EQ(all.front().before, 1);
   EXPECT_DOUBLE_EQ(all.front().now, 1 - 204.0 / 2000);
-  EXPECT_LE(all.front().interval->low, -0.102);
-  EXPECT_GE(all.front().interval->high, -0.102);
+  EXPECT_LE(all.front().evidence.interval->low, -0.102);
+  EXPECT_GE(all.front().evidence.interval->high, -0.102);
 }
 
 /// Of `count` runs, the first `worse` lose a version.
@@ -282,36 +282,36 @@ Change commits_of(std::uint32_t count, std::uint32_t worse) {
   const auto shape = [worse](std::uint32_t run, measure::Outcome& one) {
     if (run < worse) lose(one.versions[0]);
   };
-  return changes(figures_of(scenario, runs({}, count)), scenario, runs(shape, count), kAlarm).front();
+  return changes(samples_of(scenario, runs({}, count)), scenario, runs(shape, count), kAlarm).front();
 }
 
 // 17 differences that all point one way have a chance of 2^-17, which is below 1 in 100,000.
 TEST(Change, ACollapseIsFoundInAFewRuns) {
-  EXPECT_TRUE(commits_of(17, 17).worse);
-  EXPECT_FALSE(commits_of(16, 16).worse);
+  EXPECT_TRUE(commits_of(17, 17).is_worse());
+  EXPECT_FALSE(commits_of(16, 16).is_worse());
 }
 
 // By chance, ten changed runs all get worse with probability 2^-10, below 1 in 1,000. With as many runs as
 // the result asks for, they prove it.
 TEST(Change, WhatMattersAndIsNotSureEnoughIsNotSureYet) {
   const Change change = commits_of(50, 10);
-  EXPECT_FALSE(change.worse);
-  EXPECT_TRUE(change.unsure);
-  EXPECT_EQ(change.runs, 84U) << "17 worse ones of 84";
-  EXPECT_TRUE(commits_of(84, 17).worse);
-  EXPECT_FALSE(commits_of(50, 9).unsure);
+  EXPECT_FALSE(change.is_worse());
+  EXPECT_TRUE(change.is_undecided());
+  EXPECT_EQ(change.evidence.runs_to_decide, 84U) << "17 worse ones of 84";
+  EXPECT_TRUE(commits_of(84, 17).is_worse());
+  EXPECT_FALSE(commits_of(50, 9).is_undecided());
 }
 
 TEST(Change, WhatALateMachineMayHaveCostIsNotSure) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
   measure::Outcome late = runs([](std::uint32_t, measure::Outcome& one) { lose(one.versions[3]); });
-  EXPECT_TRUE(changes(figures_of(scenario, runs()), scenario, late, kAlarm).front().worse);
+  EXPECT_TRUE(changes(samples_of(scenario, runs()), scenario, late, kAlarm).front().is_worse());
   late.lag = measure::Lag{.max = kSecond};
   for (measure::VersionRecord& version : late.versions) version.unsure = version.end == measure::End::lost;
-  const Change change = changes(figures_of(scenario, runs()), scenario, late, kAlarm).front();
-  EXPECT_FALSE(change.worse);
-  EXPECT_TRUE(change.unsure);
-  EXPECT_EQ(change.runs, 0U) << "more runs of such a machine do not help";
+  const Change change = changes(samples_of(scenario, runs()), scenario, late, kAlarm).front();
+  EXPECT_FALSE(change.is_worse());
+  EXPECT_TRUE(change.is_undecided());
+  EXPECT_EQ(change.evidence.runs_to_decide, 0U) << "more runs of such a machine do not help";
 }
 
 // If nothing changed, a difference is as likely to be -d as d. So at most 1 % of 100,000 such sets may show a
@@ -349,7 +349,7 @@ TEST(DifferencesStatistics, TheirIntervalHasTheTrueMeanAsOftenAsItSays) {
     for (int set = 0; set < 10'000; ++set) {
       Differences differences;
       for (int pair = 0; pair < pairs; ++pair) differences.add(by(random));
-      const Interval interval = differences.interval().value();
+      const verdict::Interval interval = differences.interval().value();
       covered += interval.low <= 0 && interval.high >= 0 ? 1 : 0;
     }
     EXPECT_GE(covered, 9'400) << pairs;
@@ -371,7 +371,7 @@ TEST(Differences, SoManyPairsAreTheLeastThatShowAnything) {
 TEST(StrictBounds, DidNotHoldInABaselineThatOnlyReachesThem) {
   const auto has_held = [](const std::string& that) {
     const scenario::Scenario scenario = expecting({that});
-    return held(figures_of(scenario, runs()), scenario, 0);
+    return held(samples_of(scenario, runs()), scenario.expectations[0]);
   };
   EXPECT_TRUE(has_held("commit_latency.p50 <= 1400ms"));
   EXPECT_FALSE(has_held("commit_latency.p50 < 1400ms"));
@@ -382,4 +382,4 @@ TEST(StrictBounds, DidNotHoldInABaselineThatOnlyReachesThem) {
 }
 
 }  // namespace
-}  // namespace hearsay::verdict
+}  // namespace hearsay::regression

@@ -1,6 +1,6 @@
 // `check` sees every result of a run get worse.
 
-#include "results/verdict/results.hpp"
+#include "results/regression/decide.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,9 +8,9 @@
 #include <functional>
 
 #include "programs/checks/kinds.hpp"
-#include "tests/verdict/samples.hpp"
+#include "tests/regression/sides.hpp"
 
-namespace hearsay::verdict {
+namespace hearsay::regression {
 namespace {
 
 using Shown = std::function<void(std::uint32_t run, measure::Programs& found)>;
@@ -26,16 +26,16 @@ measure::Outcome fifty_runs(const Shown& show) {
   return all;
 }
 
-Subjects not_passing(const Figures& before, const measure::Outcome& now) {
+Subjects not_passing(const Samples& before, const measure::Outcome& now) {
   Subjects all;
   for (const Change& change : changes(before, expecting({}), now, 1e-5))
-    if (change.worse || change.unsure)
-      all[change.subject] = change.worse ? Verdict::fail : Verdict::inconclusive;
+    if (change.is_worse() || change.is_undecided())
+      all[change.subject] = change.is_worse() ? Verdict::fail : Verdict::inconclusive;
   return all;
 }
 
 Subjects not_passing(const Shown& before, const Shown& now) {
-  return not_passing(figures_of(expecting({}), fifty_runs(before)), fifty_runs(now));
+  return not_passing(samples_of(expecting({}), fifty_runs(before)), fifty_runs(now));
 }
 
 /// The first six runs have the value `of_few`.
@@ -97,7 +97,7 @@ TEST(AllResults, WithoutAnyCommitTheSlowestOneIsLost) {
   const auto of_ten_versions = [](const measure::Outcome& before, const measure::Outcome& now) {
     scenario::Scenario scenario = expecting({});
     scenario.publish.versions = 10;
-    const std::vector<Change> all = changes(figures_of(scenario, before), scenario, now, 1e-5);
+    const std::vector<Change> all = changes(samples_of(scenario, before), scenario, now, 1e-5);
     const auto found = std::ranges::find(all, "commit_latency.max", &Change::subject);
     return found == all.end() ? std::pair(0.0, 0.0) : std::pair(found->before, found->now);
   };
@@ -106,7 +106,7 @@ TEST(AllResults, WithoutAnyCommitTheSlowestOneIsLost) {
 }
 
 TEST(AllResults, WhatAnOldBaselineLacksIsNamed_AndIsNoAlarm) {
-  Figures old = figures_of(expecting({}), fifty_runs(measuring("crashes", 0)));
+  Samples old = samples_of(expecting({}), fifty_runs(measuring("crashes", 0)));
   old.findings.reset();
   old.slowest.clear();
   const measure::Outcome now = fifty_runs([](std::uint32_t run, measure::Programs& found) {
@@ -114,7 +114,9 @@ TEST(AllResults, WhatAnOldBaselineLacksIsNamed_AndIsNoAlarm) {
     warning_of("islands")(run, found);
   });
   EXPECT_EQ(not_passing(old, now), Subjects());
-  EXPECT_THAT(lacking_results(old, now), ::testing::Contains("islands"));
+  EXPECT_THAT(changes(old, expecting({}), now, 1e-5),
+              ::testing::Contains(::testing::AllOf(::testing::Field(&Change::subject, "islands"),
+                                                   ::testing::Field(&Change::status, Status::not_compared))));
 }
 
 TEST(AllResults, AFixIsNotWorse_ButExcusesNoStorm) {
@@ -132,4 +134,4 @@ TEST(AllResults, AFixIsNotWorse_ButExcusesNoStorm) {
 }
 
 }  // namespace
-}  // namespace hearsay::verdict
+}  // namespace hearsay::regression

@@ -9,10 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "results/verdict/change.hpp"
-#include "tests/verdict/samples.hpp"
+#include "results/regression/decide.hpp"
+#include "tests/regression/sides.hpp"
 
-namespace hearsay::verdict {
+namespace hearsay::regression {
 namespace {
 
 class NoisyProgram : public ::testing::Test {
@@ -34,8 +34,9 @@ class NoisyProgram : public ::testing::Test {
   /// Returns what is worse, or may be.
   static std::vector<std::string> complaints(const measure::Outcome& before, const measure::Outcome& now) {
     std::vector<std::string> all;
-    for (const Change& change : changes(figures_of(expecting({}), before), expecting({}), now, 1e-5))
-      if (change.worse || change.unsure) all.push_back(change.subject + (change.worse ? "" : "?"));
+    for (const Change& change : changes(samples_of(expecting({}), before), expecting({}), now, 1e-5))
+      if (change.is_worse() || change.is_undecided())
+        all.push_back(change.subject + (change.is_worse() ? "" : "?"));
     return all;
   }
 };
@@ -63,4 +64,4 @@ TEST_F(NoisyProgram, IsWorseIfItFallsMuteBesideALossThatItAlwaysHad) {
 }
 
 }  // namespace
-}  // namespace hearsay::verdict
+}  // namespace hearsay::regression

@@ -1,0 +1,153 @@
+#include "results/regression/alarms.hpp"
+
+#include <algorithm>
+
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/judge.hpp"
+#include "programs/checks/kinds.hpp"
+#include "programs/checks/signature.hpp"
+#include "results/verdict/demand.hpp"
+
+namespace hearsay::regression {
+namespace {
+
+using scenario::Expectation;
+
+/// Returns the commits that an expectation on a rate counts.
+Counts counts_for(const Expectation& rate, const Samples& samples) {
+  const Duration time = verdict::goal_of(rate.condition).within;
+  if (!rate.during.empty()) return {};
+  if (samples.within.contains(time)) return {&samples.within.at(time), samples.versions};
+  return {time == kNever - 1 ? &samples.committed : nullptr, samples.versions};
+}
+
+bool had_none_of(const checks::Figure& figure, const Samples& before) {
+  if (const auto counts = before.named.find(std::string(figure.name)); counts != before.named.end())
+    return std::ranges::max(counts->second) == 0;
+  const auto held = before.facts.find(figure.expectation());
+  return held != before.facts.end() && std::ranges::min(held->second) == 1;
+}
+
+class Alarms {
+ public:
+  Alarms(const Samples& before, const Samples& samples, const NewRuns& now, const Terms& terms,
+         std::vector<Metric>& all)
+      : before_(before), samples_(samples), now_(now), terms_(terms), all_(all) {}
+
+  void add_expectation(std::size_t index) {
+    const Expectation& expectation = now_.scenario.expectations[index];
+    const std::string text = text_of(expectation.that, expectation.during);
+    const bool fails = now_.judgement.expectations.at(index).verdict == verdict::Verdict::fail;
+    Metric& metric = metric_of(expectation, text);
+    metric.figure = expectation.condition.figure;
+    metric.holds = expectation.condition.is_rate() && !fails;
+    if (metric.figure != nullptr && metric.figure->counts_findings() && is_never_measured(*metric.figure)) {
+      // A run that skips a check has not broken it. The metric of the check tells that it is gone.
+      all_.erase(all_.begin() + (&metric - all_.data()));
+      return;
+    }
+    if (!fails || expectation.severity != scenario::Severity::fail) return;
+    if (!has_expectation(terms_.old_keys, text) && row_of_expectation(before_.facts, text) == nullptr)
+      metric.alarm = Reason::new_expectation;
+    else if (held(before_, expectation))
+      metric.alarm = Reason::no_longer_holds;
+  }
+
+  void note_latency_bounds() {
+    for (const auto& within : samples_.within) {
+      const auto breaks = [&](const Expectation& each) {
+        return each.condition.is_rate() && each.during.empty() &&
+               verdict::goal_of(each.condition).within == within.first && !held(samples_, each);
+      };
+      if (Metric* const metric = find(Kind::bound, subject_within(within.first)))
+        metric->holds = std::ranges::none_of(now_.scenario.expectations, breaks);
+    }
+  }
+
+  /// Without signatures, the baseline tells only whether it had any failure of a check.
+  void add_failures() {
+    scenario::Search earlier;  // It accepts a signature as an entry of [[known]] does.
+    if (before_.signatures)
+      for (const auto& [signature, runs] : *before_.signatures) earlier.known[signature] = "";
+    if (before_.findings)
+      for (const auto& [signature, row] : *before_.findings) earlier.known[signature] = "";
+    for (const checks::Ruling& ruling : checks::judge(now_.scenario, now_.outcome).all) {
+      const measure::Finding& finding = ruling.finding;
+      Metric* const metric = find(Kind::signature, checks::signature_of(finding));
+      if (metric == nullptr) continue;
+      metric->figure = ruling.figure;
+      if (ruling.standing > checks::Standing::known) continue;
+      const bool is_new = before_.signatures ? checks::entry_for(finding, earlier).empty()
+                                             : had_none_of(*ruling.figure, before_);
+      if (is_new && needs_no_statistics(finding))
+        metric->alarm = Reason::new_bug;
+      else if (is_new && !metric->gap && !metric->alarm)
+        metric->alarm = Reason::new_failure;
+    }
+  }
+
+  /// A crash may have caused the detection that the baseline measured, so its fix may end that metric.
+  void add_vanished_metrics() {
+    const auto crashes = before_.named.find(std::string(checks::kCrashes));
+    const bool had_crashes = crashes != before_.named.end() && std::ranges::max(crashes->second) > 0;
+    for (Metric& metric : all_)
+      if (metric.is_amount() && metric.figure != nullptr && is_never_measured(*metric.figure) &&
+          std::ranges::count(before_.named.at(metric.subject), kNotJudged) == 0 &&
+          (metric.figure->counts_findings() || !had_crashes))
+        metric.alarm = Reason::no_longer_measured;
+  }
+
+ private:
+  Metric* find(Kind kind, const std::string& subject) {
+    const auto found = std::ranges::find_if(all_, [&](const Metric& each) {
+      return each.kind == kind &&
+             (kind == Kind::bound ? same_expectation(each.subject, subject) : each.subject == subject);
+    });
+    return found == all_.end() ? nullptr : &*found;
+  }
+
+  Metric& metric_of(const Expectation& expectation, const std::string& text) {
+    if (Metric* const listed = find(Kind::bound, text)) return *listed;
+    const bool has_counts =
+        expectation.condition.is_rate() && verdict::goal_of(expectation.condition).at_least;
+    return all_.emplace_back(fraction_metric(
+        text, Kind::bound, has_counts && before_.has_commits ? counts_for(expectation, before_) : Counts(),
+        has_counts ? counts_for(expectation, samples_) : Counts()));
+  }
+
+  bool is_never_measured(const checks::Figure& figure) const {
+    return now_.outcome.programs && !samples_.named.contains(std::string(figure.name));
+  }
+
+  const Samples& before_;
+  const Samples& samples_;
+  const NewRuns& now_;
+  const Terms& terms_;
+  std::vector<Metric>& all_;
+};
+
+}  // namespace
+
+void add_alarms(const Samples& before, const Samples& samples, const NewRuns& now, const Terms& terms,
+                std::vector<Metric>& all) {
+  Alarms alarms(before, samples, now, terms, all);
+  for (std::size_t i = 0; i < now.scenario.expectations.size(); ++i) alarms.add_expectation(i);
+  alarms.note_latency_bounds();
+  alarms.add_failures();
+  if (terms.asks_the_same) alarms.add_vanished_metrics();
+}
+
+bool held(const Samples& samples, const Expectation& expectation) {
+  const scenario::Condition& condition = expectation.condition;
+  if (!condition.is_rate()) {
+    const Samples::Row* const row =
+        row_of_expectation(samples.facts, text_of(expectation.that, expectation.during));
+    return row != nullptr && std::ranges::count(*row, 0U) == 0;
+  }
+  const double share = fraction_metric("", Kind::bound, {}, counts_for(expectation, samples)).now;
+  if (std::isnan(share)) return false;
+  const verdict::Goal goal = verdict::goal_of(condition);
+  return condition.quantile == 0 ? condition.holds(share) : (share >= goal.bound) == goal.at_least;
+}
+
+}  // namespace hearsay::regression

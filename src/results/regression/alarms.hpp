@@ -1,0 +1,20 @@
+#pragma once
+
+// Adds to the metrics what the new runs show without statistics: an expectation that has stopped holding, a
+// new failure, and a metric that is gone.
+
+#include <vector>
+
+#include "results/regression/decide.hpp"
+#include "results/regression/metrics.hpp"
+
+namespace hearsay::regression {
+
+/// `samples` belong to `now`. Each expectation on a rate gets a metric of its own.
+void add_alarms(const Samples& before, const Samples& samples, const NewRuns& now, const Terms& terms,
+                std::vector<Metric>& all);
+
+/// Whether an expectation held. It returns false if the samples do not tell.
+bool held(const Samples& samples, const scenario::Expectation& expectation);
+
+}  // namespace hearsay::regression

@@ -1,0 +1,239 @@
+#include "results/regression/decide.hpp"
+
+#include <algorithm>
+#include <functional>
+
+#include "base/check.hpp"
+#include "results/regression/alarms.hpp"
+#include "results/regression/amounts.hpp"
+#include "results/regression/differences.hpp"
+#include "results/regression/paired_test.hpp"
+#include "results/regression/unpaired_test.hpp"
+#include "results/verdict/doubt.hpp"
+
+namespace hearsay::regression {
+namespace {
+
+/// A metric, and all that the tests have found about it.
+struct Weighed {
+  Metric metric;
+  Evidence evidence = {};  ///< It has the loss that is left after the excuse.
+  std::optional<Reason> excuse = {};
+  std::string excused_by = {};
+};
+
+/// If the times of the new runs are inexact, the true loss lies between those of the best and the worst case.
+struct Range {
+  const Evidence& at_best;
+  const Evidence& at_worst;
+};
+
+/// The only place that gives a status. The first rule that applies wins.
+std::pair<Status, Reason> decide(const Weighed& weighed, Range range, const Terms& terms) {
+  const Metric& metric = weighed.metric;
+  if (metric.alarm && *metric.alarm >= Reason::new_bug) return {Status::worse, *metric.alarm};
+  if (range.at_best.loss == Strength::significant)
+    return {Status::worse, metric.alarm.value_or(Reason::significant)};
+  if (metric.alarm) return {Status::undecided, *metric.alarm};
+  if (range.at_best.loss == Strength::likely)
+    return {Status::undecided, terms.is_cut_short ? Reason::cut_short : Reason::needs_runs};
+  if (range.at_worst.loss >= (range.at_worst.is_outsized ? Strength::significant : Strength::likely))
+    return {Status::undecided, Reason::inexact};
+  if (terms.is_cut_short && weighed.evidence.loss > Strength::none)
+    return {Status::undecided, Reason::cut_short};
+  if (metric.holds) return {Status::same, Reason::bound_holds};
+  if (metric.gap) return {Status::not_compared, *metric.gap};
+  if (weighed.excuse) return {Status::excused, *weighed.excuse};
+  if (weighed.evidence.gain >= Strength::likely) return {Status::better, Reason::significant};
+  return {Status::same, Reason::no_evidence};
+}
+
+/// Returns how many times the traffic may grow for the gain of a metric, or 0. A bound, a signature and the
+/// slowest commit only restate other metrics.
+double traffic_excused_by(const Weighed& weighed) {
+  const Metric& metric = weighed.metric;
+  const bool counts = metric.kind == Kind::rate || metric.percentile || metric.kind == Kind::time ||
+                      (metric.kind == Kind::count && !metric.is_traffic());
+  if (!counts || weighed.evidence.gain == Strength::none) return 0;
+  return std::max<double>(kSeveralTimes, metric.is_fraction()
+                                             ? metric.now / std::max(metric.before, kShareThatMatters)
+                                             : metric.before / std::max(metric.now, 1.0));
+}
+
+/// Runs the test that fits the nodes.
+class Scales {
+ public:
+  Scales(const Samples& before, const Samples& now, Nodes nodes, double error)
+      : nodes_(nodes),
+        error_(error),
+        repeats_seeds_(before.paired),
+        unpaired_(error, std::min(before.runs(), now.runs())) {}
+
+  std::vector<Weighed> weigh(std::vector<Metric> metrics) const {
+    std::vector<Weighed> all;
+    all.reserve(metrics.size());
+    for (Metric& metric : metrics) {
+      const Evidence evidence = test(metric);
+      all.push_back({std::move(metric), evidence});
+    }
+    const auto best = std::ranges::max_element(all, {}, traffic_excused_by);
+    for (Weighed& each : all)
+      if (each.evidence.loss > Strength::none) apply_excuses(each, *best);
+    return all;
+  }
+
+ private:
+  Evidence test(const Metric& metric, double excused = 0) const {
+    if (metric.gap || metric.old_runs.empty()) return {};
+    Evidence evidence = nodes_ == Nodes::built_in ? paired_test(metric, error_, excused)
+                                                  : unpaired_.weigh(metric, excused, repeats_seeds_);
+    if (metric.holds) evidence.loss = Strength::none;
+    return evidence;
+  }
+
+  /// A cluster that never merged may have sent nothing at rest. Its fix excuses any traffic there, but not in
+  /// the whole run.
+  void apply_excuses(Weighed& own, const Weighed& best_gain) const {
+    constexpr double kMostOfWholeRun = 30;
+    const Metric& metric = own.metric;
+    const auto keep_weaker = [&own](const Evidence& rest, Reason excuse) {
+      if (rest.loss >= own.evidence.loss) return;
+      own.evidence = rest;
+      own.excuse = excuse;
+    };
+    if (double growth = traffic_excused_by(best_gain); metric.is_traffic() && growth > 0) {
+      if (metric.figure != nullptr && metric.figure->grows_with_run)
+        growth = std::min(growth, kMostOfWholeRun);
+      keep_weaker(test(metric, growth), Reason::gain);
+      own.excused_by = best_gain.metric.subject;
+    }
+  }
+
+  Nodes nodes_;
+  double error_;
+  bool repeats_seeds_;
+  UnpairedTest unpaired_;
+};
+
+/// Prefers the runs that are worse than the old run of their seed.
+std::vector<std::uint64_t> worst_seeds(const Weighed& weighed, std::uint64_t first_seed) {
+  constexpr std::size_t kMostSeeds = 3;
+  const Metric& metric = weighed.metric;
+  Values losses = metric.new_runs;
+  for (std::size_t run = 0; run < weighed.evidence.pairs && weighed.evidence.worse_pairs > 0; ++run)
+    if (!metric.is_amount() || losses[run] <= metric.old_runs[run]) losses[run] -= metric.old_runs[run];
+  std::vector<std::uint64_t> seeds;
+  for (std::size_t run = 0; run < losses.size(); ++run)
+    if (losses[run] > 0) seeds.push_back(first_seed + run);
+  std::ranges::stable_sort(seeds, std::greater(),
+                           [&](std::uint64_t seed) { return losses[seed - first_seed]; });
+  seeds.resize(std::clamp<std::size_t>(seeds.size(), 1, kMostSeeds), first_seed);
+  return seeds;
+}
+
+/// A time whose median has not grown is shown by the runs in which it has.
+void show_slow_runs(const Metric& metric, Change& change) {
+  const Values before = measured(metric.old_runs);
+  const Values now = measured(metric.new_runs);
+  if (before.empty() || now.empty()) return;
+  const bool is_in_few_runs = (change.status >= Status::undecided || change.status == Status::excused) &&
+                              metric.now <= metric.margin * metric.before;
+  if (is_in_few_runs && std::ranges::max(now) <= metric.margin * std::ranges::max(before)) {
+    change.before = p90_of_runs(before);
+    change.now = p90_of_runs(now);
+    change.statistic = Change::Statistic::p90;
+  } else if (is_in_few_runs || metric.kind == Kind::latency) {
+    change.before = std::ranges::max(before);
+    change.now = std::ranges::max(now);
+    if (metric.kind == Kind::time) change.statistic = Change::Statistic::worst_run;
+  }
+}
+
+std::uint64_t runs_to_decide(const Metric& metric, Reason reason, const Evidence& evidence) {
+  constexpr double kEnoughFailures = 36;  // The test needs about 20, and the rate is only an estimate.
+  if (reason == Reason::new_failure)
+    return std::max(evidence.runs_to_decide, static_cast<std::uint64_t>(kEnoughFailures / metric.now));
+  return reason == Reason::needs_runs || reason == Reason::no_longer_holds ? evidence.runs_to_decide : 0;
+}
+
+Change change_of(const Weighed& weighed, Range range, const Terms& terms, std::uint64_t first_seed) {
+  const Metric& metric = weighed.metric;
+  const auto [status, reason] = decide(weighed, range, terms);
+  Change change = {.subject = metric.subject,
+                   .kind = metric.kind,
+                   .before = metric.before,
+                   .now = metric.now,
+                   .status = status,
+                   .reason = reason,
+                   .excused_by = reason == Reason::gain ? weighed.excused_by : "",
+                   .evidence = weighed.evidence,
+                   .runs_before = metric.old_runs.size(),
+                   .runs_now = metric.new_runs.size(),
+                   .figure = metric.figure};
+  change.evidence.runs_to_decide =
+      status == Status::undecided ? runs_to_decide(metric, reason, range.at_best) : 0;
+  if (status >= Status::undecided) change.seeds = worst_seeds(weighed, first_seed);
+  if (metric.is_amount() && (metric.kind == Kind::time || metric.kind == Kind::latency))
+    show_slow_runs(metric, change);
+  return change;
+}
+
+}  // namespace
+
+std::vector<Change> compare(const Samples& before, const NewRuns& now, const Terms& terms) {
+  const Nodes nodes = !now.outcome.programs                 ? Nodes::built_in
+                      : scenario::never_rests(now.scenario) ? Nodes::servers
+                                                            : Nodes::programs;
+  const auto weigh = [&](const measure::Outcome& outcome, verdict::Verdict least_to_hold) {
+    const Samples samples = samples_after(before, now.scenario, outcome, least_to_hold);
+    std::vector<Metric> metrics =
+        metrics_of(before, samples, nodes, same_node_faults(terms.old_keys, now.scenario));
+    add_alarms(before, samples, now, terms, metrics);
+    return Scales(before, samples, nodes, terms.error).weigh(std::move(metrics));
+  };
+  const bool is_exact = !verdict::in_doubt(now.outcome) || has_only_slack(now.outcome);
+  const std::vector<Weighed> seen = weigh(now.outcome, verdict::Verdict::pass);
+  const std::vector<Weighed> best =
+      is_exact ? seen : weigh(verdict::at_best(now.outcome), verdict::Verdict::inconclusive);
+  const std::vector<Weighed> worst =
+      is_exact ? seen : weigh(verdict::at_worst(now.outcome), verdict::Verdict::pass);
+  HEARSAY_CHECK(best.size() == seen.size() && worst.size() == seen.size(), "doubt changes no subject");
+  std::vector<Change> all;
+  all.reserve(seen.size());
+  for (std::size_t i = 0; i < seen.size(); ++i) {
+    // Coarse reads leave no doubt about traffic: they hide a gain in latency on both sides alike.
+    const Range range = seen[i].metric.is_traffic() && !now.outcome.lag
+                            ? Range{seen[i].evidence, seen[i].evidence}
+                            : Range{best[i].evidence, worst[i].evidence};
+    all.push_back(change_of(seen[i], range, terms, now.outcome.seed));
+  }
+  return all;
+}
+
+std::vector<Change> compare_samples(const Samples& before, const Samples& now, double error) {
+  std::vector<Change> all;
+  for (const Weighed& each :
+       Scales(before, now, Nodes::servers, error).weigh(metrics_of(before, now, Nodes::servers, true)))
+    all.push_back(change_of(each, {each.evidence, each.evidence}, {error}, now.seed));
+  return all;
+}
+
+std::size_t parts_of_error(const Samples& before, const measure::Outcome& now) {
+  if (now.programs) return kPartsOfProgram;
+  std::size_t parts = before.pace.size() + before.within.size() + before.facts.size();
+  for (const Samples::Row* row : {&before.committed, &before.reached, &before.sent})
+    parts += row->empty() ? 0 : 1;
+  return parts;
+}
+
+std::uint64_t least_runs(double error) { return Differences::least_count(error); }
+
+double visible_share(const measure::Outcome& now, std::size_t runs_before, std::size_t most_before,
+                     std::size_t most, double error) {
+  if (!now.programs)
+    return verdict::upper_limit(std::min<std::uint64_t>(least_runs(error), now.runs), now.runs, 0.95);
+  return UnpairedTest(error, std::min(most_before, most))
+      .visible_share({runs_before, now.runs}, {most_before, most});
+}
+
+}  // namespace hearsay::regression

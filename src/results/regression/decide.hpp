@@ -1,0 +1,46 @@
+#pragma once
+
+// Gives each metric its status. `check`, `compare` and `sweep` all ask here. docs/contributing/comparisons.md
+// shows the way.
+
+#include <vector>
+
+#include "results/regression/change.hpp"
+#include "results/regression/metrics.hpp"
+#include "results/regression/scenario_keys.hpp"
+
+namespace hearsay::regression {
+
+/// The newer side. Its runs must not be interrupted.
+struct NewRuns {
+  const scenario::Scenario& scenario;
+  const measure::Outcome& outcome;
+  const verdict::Judgement& judgement;
+};
+
+struct Terms {
+  double error;  ///< One part of the command's chance of a false alarm. See `parts_of_error`.
+  Keys old_keys = {};
+  bool asks_the_same = false;  ///< The new runs must yield each metric of the old ones.
+  bool is_cut_short = false;   ///< The runs end before their budget, so a hint of a loss is no pass.
+};
+
+/// Returns one change for each metric of either side.
+std::vector<Change> compare(const Samples& before, const NewRuns& now, const Terms& terms);
+
+/// Applies only the statistics, to exact samples of servers. The study of their error rates uses this.
+std::vector<Change> compare_samples(const Samples& before, const Samples& now, double error);
+
+/// Returns how many parts of the command's error this comparison takes.
+std::size_t parts_of_error(const Samples& before, const measure::Outcome& now);
+
+/// Returns the least number of runs that can show any change.
+std::uint64_t least_runs(double error);
+
+/// Returns the least share of clearly worse runs that keeps 19 of 20 such comparisons from passing. The other
+/// side has `runs_before`. If something had looked worse, the sides would have grown to `most_before` and
+/// `most` runs.
+double visible_share(const measure::Outcome& now, std::size_t runs_before, std::size_t most_before,
+                     std::size_t most, double error);
+
+}  // namespace hearsay::regression

@@ -1,0 +1,30 @@
+#pragma once
+
+// What the keys of two scenarios tell about the metrics that can be compared.
+
+#include <map>
+#include <string>
+
+#include "scenario/scenario.hpp"
+
+namespace hearsay::regression {
+
+/// Keys of a scenario and their values, as scenario::keys_of gives them.
+using Keys = std::map<std::string, std::string>;
+
+/// The keys of faults and expectations.
+Keys rules_of(const scenario::Scenario& scenario);
+
+/// Whether the faults on nodes are the same as before, apart from their names.
+bool same_node_faults(const Keys& before, const scenario::Scenario& now);
+
+/// Whether one of the faults in `keys` takes nodes down.
+bool kills_nodes(const Keys& keys);
+
+/// Whether the faults and the requests of two scenarios are the same. The program itself may differ.
+bool asks_the_same(Keys before, Keys now);
+
+/// `text` is what `text_of` returns.
+bool has_expectation(const Keys& keys, const std::string& text);
+
+}  // namespace hearsay::regression

@@ -1,0 +1,22 @@
+#pragma once
+
+#include "results/regression/alarms.hpp"
+#include "results/regression/decide.hpp"
+#include "tests/verdict/samples.hpp"
+
+namespace hearsay::regression {
+
+using verdict::committed_after;
+using verdict::expecting;
+using verdict::facts_of;
+using verdict::lost;
+using verdict::outcome_of;
+using verdict::Verdict;
+
+/// Compares two sides of one scenario.
+inline std::vector<Change> changes(const Samples& before, const scenario::Scenario& scenario,
+                                   const measure::Outcome& now, double error) {
+  return compare(before, {scenario, now, verdict::judge(scenario, now)}, {error, rules_of(scenario)});
+}
+
+}  // namespace hearsay::regression
