@@ -18,13 +18,14 @@
 //   latency     for p50, p90 and p99: the latency, and how many versions committed within it
 //   within      how many versions committed within each time limit of an expectation
 //   expected    for each expectation that is not on a rate: 1 for a run in which it held, else 0
+//   rates       for each bound on a rate with `during`, or from above: the versions that meet it, per million
 //   figures     the figures of checks in each run, by name; times are in microseconds, and "-" is not judged
 //   findings    for the signature of each failure and warning: 1 for a run that has it, else 0
 //   slowest     the longest latency of a commit in each run
 //   signatures  in how many runs each crash or the like came
 //   sum         of all these numbers: it detects edits by hand or by a merge
 //
-// A file has schema 8 only if a block has `clock`.
+// A file has schema 8 only if a block has `clock` or `rates`.
 //
 // Otherwise it has schema 7 only if it has programs. Only those have the keys from `figures` to `signatures`,
 // and may have 0 versions. Schema 6 lacks `findings`, `slowest` and many figures, and schema 5 also

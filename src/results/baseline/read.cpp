@@ -84,6 +84,10 @@ void read_rows(const Object& object, Rows rows, regression::Samples& figures) {
     const Object named = object.object(key);
     for (const std::string& name : named.keys()) figures.named[name] = rows.read(named, name, true);
   }
+  if (object.has("rates")) {
+    const Object rates = object.object("rates");
+    for (const std::string& that : rates.keys()) figures.rates[that] = rows.read(rates, that, true);
+  }
   if (object.has("findings")) {
     const Object findings = object.object("findings");
     std::map<std::string, regression::Samples::Row>& all = figures.findings.emplace();
@@ -119,7 +123,7 @@ Block read_block(const Object& object, Method method, std::uint64_t& numbers_lef
     object.allow({"schema",     "program",  "world",     "commit",  "nodes",   "versions", "runs",
                   "seed",       "keys",     "committed", "learned", "reached", "sent",     "acknowledged",
                   "latency",    "within",   "expected",  "sum",     "time",    "members",  "figures",
-                  "signatures", "findings", "slowest",   "clock"});
+                  "signatures", "findings", "slowest",   "clock",   "rates"});
   constexpr std::uint64_t kAny = ~std::uint64_t{0};
   Block block{.program = object.text("program"),
               .world = object.text("world"),

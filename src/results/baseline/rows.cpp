@@ -106,6 +106,7 @@ std::uint64_t sum_of(const regression::Samples& figures) {
     add(pace.committed), sum += static_cast<std::uint64_t>(pace.latency);
   for (const auto& [time, row] : figures.within) add(row);
   for (const auto& [that, row] : figures.facts) add(row);
+  for (const auto& [that, row] : figures.rates) add(row);
   for (const auto& [name, row] : figures.named) add(row);
   if (figures.findings)
     for (const auto& [signature, row] : *figures.findings) add(row);

@@ -50,6 +50,7 @@ Json object(const Block& block) {
   if (block.clock_waits) all["clock"] = "waiting";
   if (!figures.acknowledged.empty()) all["acknowledged"] = coded(figures.acknowledged);
   for (const auto& [name, row] : figures.named) all["figures"][name] = coded(row, true);
+  for (const auto& [that, row] : figures.rates) all["rates"][that] = coded(row, true);
   if (figures.findings) {
     all["slowest"] = coded(figures.slowest);
     all["findings"] = Json::object();
@@ -61,7 +62,9 @@ Json object(const Block& block) {
 
 /// Returns the oldest schema that can hold the blocks.
 std::string_view schema_of(const Baseline& baseline) {
-  if (std::ranges::any_of(baseline, [](const auto& each) { return each.second.clock_waits; }))
+  if (std::ranges::any_of(baseline, [](const auto& each) {
+        return each.second.clock_waits || !each.second.figures.rates.empty();
+      }))
     return kSchemaWithClock;
   std::string_view schema = kSchema;
   for (const auto& [name, block] : baseline) {

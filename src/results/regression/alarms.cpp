@@ -13,10 +13,12 @@ namespace {
 
 using scenario::Expectation;
 
-/// Returns the commits that an expectation on a rate counts.
+/// Returns the versions that are on the good side of a bound on a rate.
 Counts counts_for(const Expectation& rate, const Samples& samples) {
-  const Duration time = verdict::goal_of(rate.condition).within;
-  if (!rate.during.empty()) return {};
+  const verdict::Goal goal = verdict::goal_of(rate.condition);
+  const Duration time = goal.within;
+  if (!rate.during.empty() || !goal.at_least)
+    return {row_of_expectation(samples.rates, text_of(rate.that, rate.during)), kWholeRate};
   if (samples.within.contains(time)) return {&samples.within.at(time), samples.versions};
   return {time == kNever - 1 ? &samples.committed : nullptr, samples.versions};
 }
@@ -56,8 +58,8 @@ class Alarms {
   void note_latency_bounds() {
     for (const auto& within : samples_.within) {
       const auto breaks = [&](const Expectation& each) {
-        return each.condition.is_rate() && each.during.empty() &&
-               verdict::goal_of(each.condition).within == within.first && !held(samples_, each);
+        return each.condition.is_rate() && verdict::goal_of(each.condition).within == within.first &&
+               !held(samples_, each);
       };
       if (Metric* const metric = find(Kind::bound, subject_within(within.first)))
         metric->holds = std::ranges::none_of(now_.scenario.expectations, breaks);
@@ -108,8 +110,7 @@ class Alarms {
 
   Metric& metric_of(const Expectation& expectation, const std::string& text) {
     if (Metric* const listed = find(Kind::bound, text)) return *listed;
-    const bool has_counts =
-        expectation.condition.is_rate() && verdict::goal_of(expectation.condition).at_least;
+    const bool has_counts = expectation.condition.is_rate();
     return all_.emplace_back(fraction_metric(
         text, Kind::bound, has_counts && before_.has_commits ? counts_for(expectation, before_) : Counts(),
         has_counts ? counts_for(expectation, samples_) : Counts()));
@@ -147,7 +148,8 @@ bool held(const Samples& samples, const Expectation& expectation) {
   const double share = fraction_metric("", Kind::bound, {}, counts_for(expectation, samples)).now;
   if (std::isnan(share)) return false;
   const verdict::Goal goal = verdict::goal_of(condition);
-  return condition.quantile == 0 ? condition.holds(share) : (share >= goal.bound) == goal.at_least;
+  return condition.quantile == 0 ? condition.holds(goal.at_least ? share : 1 - share)
+                                 : share >= (goal.at_least ? goal.bound : 1 - goal.bound);
 }
 
 }  // namespace hearsay::regression

@@ -220,7 +220,7 @@ std::vector<Change> compare_samples(const Samples& before, const Samples& now, d
 
 std::size_t parts_of_error(const Samples& before, const measure::Outcome& now) {
   if (now.programs) return kPartsOfProgram;
-  std::size_t parts = before.pace.size() + before.within.size() + before.facts.size();
+  std::size_t parts = before.pace.size() + before.within.size() + before.facts.size() + before.rates.size();
   for (const Samples::Row* row : {&before.committed, &before.reached, &before.sent})
     parts += row->empty() ? 0 : 1;
   return parts;

@@ -14,6 +14,7 @@
 #include "results/regression/amounts.hpp"
 #include "results/verdict/demand.hpp"
 #include "results/verdict/doubt.hpp"
+#include "results/verdict/during.hpp"
 
 namespace hearsay::regression {
 namespace {
@@ -120,6 +121,22 @@ std::map<std::string, std::uint64_t> count_signatures(const measure::Programs& f
   return counts;
 }
 
+/// The fractions are rounded up, so that a rate at its bound still meets it.
+void add_rate(const scenario::Expectation& rate, const scenario::Scenario& scenario,
+              const measure::Outcome& outcome, Samples& samples) {
+  const verdict::Goal goal = verdict::goal_of(rate.condition);
+  if (rate.during.empty() && goal.at_least) return;
+  const measure::Outcome part =
+      rate.during.empty() ? outcome : verdict::part_during(rate.during, scenario, outcome).outcome;
+  const Row all = count_by_run(part, [](const auto&) { return 1; });
+  Row good = count_by_run(part, [&](const auto& version) {
+    return (version.latency() <= goal.within) == goal.at_least ? kWholeRate : 0;
+  });
+  for (std::size_t run = 0; run < all.size(); ++run)
+    good[run] = all[run] == 0 ? kNotJudged : (good[run] + all[run] - 1) / all[run];
+  samples.rates[text_of(rate.that, rate.during)] = std::move(good);
+}
+
 /// `held`: the least verdict that counts as an expectation that holds.
 Samples all_but_pace(const scenario::Scenario& scenario, const measure::Outcome& outcome,
                      Verdict held = Verdict::pass) {
@@ -133,6 +150,8 @@ Samples all_but_pace(const scenario::Scenario& scenario, const measure::Outcome&
   samples.sent = sent_by_run(outcome);
   if (outcome.programs) samples.acknowledged = count_by_run(outcome, [](const auto&) { return 1; });
   add_results(outcome, samples);
+  for (const scenario::Expectation& each : scenario.expectations)
+    if (each.condition.is_rate()) add_rate(each, scenario, outcome, samples);
   for (const Duration bound : judged_bounds(scenario))
     samples.within[bound] = committed_by(scenario, outcome, bound);
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)

@@ -25,6 +25,8 @@ inline constexpr std::pair<const char*, double> kPace[] = {{"p50", 0.5}, {"p90",
 /// The value of a figure in a run that has not judged it.
 inline constexpr std::uint64_t kNotJudged = std::numeric_limits<std::uint64_t>::max();
 
+inline constexpr std::uint64_t kWholeRate = 1'000'000;
+
 /// The figures of a scenario, run by run. An empty row is not known, and is not compared.
 struct Samples {
   using Row = std::vector<std::uint64_t>;  ///< a number for each run
@@ -48,6 +50,10 @@ struct Samples {
   std::map<std::string, Pace> pace = {};  ///< "p50", "p90" and "p99", unless they fall on a lost version
   std::map<Duration, Row> within = {};    ///< versions committed by the times that expectations judge
   std::map<std::string, Row> facts = {};  ///< by `text_of` the expectation: 1 if it held
+
+  /// For each bound on a rate that the rows above do not tell, by `text_of`: the versions on its good side,
+  /// in parts of kWholeRate. A run without a version in the phase has kNotJudged.
+  std::map<std::string, Row> rates = {};
 
   /// The figures of checks, by name. A time is in microseconds, or kNever. A run may have kNotJudged.
   std::map<std::string, Row> named = {};
