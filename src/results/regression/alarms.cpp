@@ -94,6 +94,7 @@ class Alarms {
     const bool had_crashes = crashes != before_.named.end() && std::ranges::max(crashes->second) > 0;
     for (Metric& metric : all_)
       if (metric.is_amount() && metric.figure != nullptr && is_never_measured(*metric.figure) &&
+          !only_warns(*metric.figure) &&
           std::ranges::count(before_.named.at(metric.subject), kNotJudged) == 0 &&
           (metric.figure->counts_findings() || !had_crashes))
         metric.alarm = Reason::no_longer_measured;
@@ -114,6 +115,13 @@ class Alarms {
     return all_.emplace_back(fraction_metric(
         text, Kind::bound, has_counts && before_.has_commits ? counts_for(expectation, before_) : Counts(),
         has_counts ? counts_for(expectation, samples_) : Counts()));
+  }
+
+  bool only_warns(const checks::Figure& figure) const {
+    constexpr std::uint64_t kAnyCount = 1'000'000'000;
+    return figure.counts_findings()
+               ? checks::standing_of(kAnyCount, figure, now_.scenario) != checks::Standing::fails
+               : figure.is_optional;
   }
 
   bool is_never_measured(const checks::Figure& figure) const {

@@ -154,9 +154,13 @@ Samples all_but_pace(const scenario::Scenario& scenario, const measure::Outcome&
     if (each.condition.is_rate()) add_rate(each, scenario, outcome, samples);
   for (const Duration bound : judged_bounds(scenario))
     samples.within[bound] = committed_by(scenario, outcome, bound);
-  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
-    if (const auto row = verdict::runs_that_hold(scenario, i, outcome, held))
-      samples.facts[text_of(scenario.expectations[i].that, scenario.expectations[i].during)] = *row;
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
+    const scenario::Expectation& each = scenario.expectations[i];
+    const bool may_be_skipped = each.severity == scenario::Severity::warn;
+    if (const auto row =
+            verdict::runs_that_hold(scenario, i, outcome, may_be_skipped ? Verdict::inconclusive : held))
+      samples.facts[text_of(each.that, each.during)] = *row;
+  }
   return samples;
 }
 
