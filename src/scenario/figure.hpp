@@ -61,6 +61,11 @@ struct Figure {
   bool grows_with_run = false;  ///< A count of traffic whose time `per` depends on the program.
   int rank = 0;                 ///< a narrow table leaves out the highest rank first; 0: never
 
+  /// A comparison excuses growth that has this cause. The tally `net` has the figure without it.
+  enum class Cause : std::uint8_t { none, timer_phase, short_pause } harmless = Cause::none;
+  std::string_view net = {};
+  bool includes_start = false;  ///< This time begins when a node starts, and not when it is ready.
+
   /// No key of a description asks for it. So its default expectation counts only if the run can judge it.
   bool is_optional = false;
 

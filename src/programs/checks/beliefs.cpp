@@ -64,6 +64,7 @@ void Beliefs::set_paused(NodeId node, bool is_paused, Tick now) {
   if (is_paused) {
     nodes_[node].paused = now;
     nodes_[node].is_unnoticed = true;
+    if (is_dead_to_all(node)) end_unnoticed_pause(node, now);
     ++hindrances_;
     return end_merge(now);
   }
@@ -74,8 +75,19 @@ void Beliefs::set_paused(NodeId node, bool is_paused, Tick now) {
 }
 
 void Beliefs::end_unnoticed_pause(NodeId node, Tick now) {
-  if (std::exchange(nodes_[node].is_unnoticed, false) && !are_partial_)
-    unnoticed_pauses_.add(now - nodes_[node].paused);
+  if (!std::exchange(nodes_[node].is_unnoticed, false) || are_partial_) return;
+  const Duration time = now - nodes_[node].paused;
+  unnoticed_pauses_.add(time);
+  unnoticed_long_pauses_.add(nodes_[node].is_paused || time >= kGrace ? time : 0);
+}
+
+/// Only the nodes that could notice a pause count.
+bool Beliefs::is_dead_to_all(NodeId about) const {
+  for (NodeId node = 0; node < count(); ++node)
+    if (nodes_[node].watches() && !is_silent_[node] &&
+        (pair(node, about).is_alive || !pair(node, about).is_known))
+      return false;
+  return true;
 }
 
 void Beliefs::set_cut(NodeId one, NodeId other, bool is_cut, Tick now) {

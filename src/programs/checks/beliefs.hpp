@@ -25,6 +25,8 @@ inline constexpr std::string_view kMistaken = "mistaken";
 inline constexpr std::string_view kReturns = "returns";
 inline constexpr std::string_view kDeaths = "declared_deaths";
 inline constexpr std::string_view kUnnoticedPause = "unnoticed_pause";
+/// The same, but a pause that ends unnoticed within 30 s counts as 0.
+inline constexpr std::string_view kUnnoticedLongPause = "unnoticed_long_pause";
 /// This tally counts the false positives that come more than a minute after the last fault.
 inline constexpr std::string_view kLateFalseDeaths = "late_false_deaths";
 
@@ -168,6 +170,7 @@ class Beliefs {
 
   /// Whether a restarted node has not yet told if it sees some node that is up. No merge is seen to end then.
   bool has_unknown_belief() const;
+  bool is_dead_to_all(NodeId about) const;
   void find_parts();
   void healed(const std::string& cause, Tick now);
   void end_merge(Tick now);
@@ -198,6 +201,7 @@ class Beliefs {
   Waits waits_;
   std::int64_t deaths_ = 0;
   measure::Tally unnoticed_pauses_;
+  measure::Tally unnoticed_long_pauses_;
   std::int64_t returns_ = 0;
   bool could_return_ = false;  // Some node has seen another one dead while that was down.
   std::int64_t false_deaths_ = 0;

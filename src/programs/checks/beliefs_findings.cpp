@@ -306,7 +306,10 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
   found.measure(kMerge) = waits.merges;
   found.measure(kFalseDeaths).add(false_deaths_);
   found.measure(kDeaths).add(deaths_);
-  if (unnoticed_pauses_.count > 0) found.measure(kUnnoticedPause) += unnoticed_pauses_;
+  if (unnoticed_pauses_.count > 0) {
+    found.measure(kUnnoticedPause) += unnoticed_pauses_;
+    found.measure(kUnnoticedLongPause) += unnoticed_long_pauses_;
+  }
   found.measure(kReturns).add(returns_);
   if (!could_return_ && returns_ == 0)
     found.inapplicable.emplace(

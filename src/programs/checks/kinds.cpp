@@ -55,7 +55,8 @@ const std::vector<Kind>& kinds() {
                                           ROW(warning_timed_invariants),
                                           ROW(warning_lasting_invariants),
                                           ROW(after_load),
-                                          ROW(since_fault)};
+                                          ROW(since_fault),
+                                          ROW(startup)};
 #undef ROW
   return table;
 }

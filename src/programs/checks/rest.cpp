@@ -24,6 +24,7 @@ namespace hearsay::checks {
 namespace {
 
 constexpr std::string_view kTraffic = "traffic";
+constexpr std::string_view kSteadyTraffic = "steady_traffic";
 
 class Rest final : public Check {
  public:
@@ -47,7 +48,11 @@ class Rest final : public Check {
     const auto* step = std::get_if<history::Step>(&record);
     if (step == nullptr) return;
     now_ = step->at;
-    while (!sent_.empty() && sent_.front().at <= step->at - kWindow) sent_.pop_front();
+    while (!sent_.empty() && sent_.front().at <= step->at - kWindow) {
+      earlier_.push_back(sent_.front().at);
+      sent_.pop_front();
+    }
+    while (!earlier_.empty() && earlier_.front() <= step->at - 3 * kWindow) earlier_.pop_front();
     if (history_.has_begun() && step->at < first_fault_)
       before_ = sent_.size() * kWindow / std::clamp(first_fault_, kSecond, kWindow);
     if (history_.phase().phase != history::Phase::rest) return;
@@ -57,6 +62,7 @@ class Rest final : public Check {
 
   void conclude(measure::Programs& found) const override {
     found.measure(kTraffic).add(static_cast<std::int64_t>(sent_.size()));
+    found.measure(kSteadyTraffic).add(steady_packets());
   }
 
   bool is_in_doubt() const override { return why_not_.empty() && !has_rested_ && !storm_ && is_loud(); }
@@ -88,6 +94,16 @@ class Rest final : public Check {
           (!history_.is_up(node) && !life.has_finished) || life.may_stay_outside)
         return fmt::format("node {} is down or has changed, so others may keep contacting it", node);
     return "";
+  }
+
+  /// Returns the packets of the quietest of the last three windows. The phase of a slower timer does not
+  /// change that.
+  std::int64_t steady_packets() const {
+    const auto second = std::ranges::upper_bound(earlier_, now_ - 2 * kWindow);
+    std::int64_t least = std::ssize(sent_);
+    if (now_ >= 2 * kWindow) least = std::min(least, earlier_.end() - second);
+    if (now_ >= 3 * kWindow) least = std::min(least, second - earlier_.begin());
+    return least;
   }
 
   bool is_loud() const { return sent_.size() > calm_.packets + calm_.packets / 2 + 2; }
@@ -132,7 +148,8 @@ class Rest final : public Check {
 
   Context context_;
   const history::History& history_;
-  std::deque<Sent> sent_;  // in the last window
+  std::deque<Sent> sent_;     // in the last window
+  std::deque<Tick> earlier_;  // in the two windows before it
   history::Calm calm_ = {false};
   history::PhaseChange end_ = {0, history::Phase::end};
   Tick now_ = 0;
@@ -154,7 +171,9 @@ Kind rest() {
                    .zero = Figure::Zero::never,
                    .label = "packets at rest",
                    .is_traffic = true,
-                   .rank = 8},
+                   .rank = 8,
+                   .harmless = Figure::Cause::timer_phase,
+                   .net = kSteadyTraffic},
                   of_usage(wished(kRestless,
                                   "traffic storm: 1 if servers send far more than without faults, for "
                                   "minutes after they have recovered",

@@ -28,7 +28,10 @@ enum class Reason : std::uint8_t {
   significant,
 
   // Excused.
-  gain,  ///< Another metric has improved enough for this traffic.
+  gain,         ///< Another metric has improved enough for this traffic.
+  timer_phase,  ///< A slow timer may fire in a short window, or beside it.
+  short_pause,
+  slower_start,
 
   // Not compared.
   no_baseline_value,

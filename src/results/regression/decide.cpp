@@ -101,6 +101,12 @@ class Scales {
       own.evidence = rest;
       own.excuse = excuse;
     };
+    if (metric.net) {
+      Metric net = metric;
+      net.old_runs = metric.net->old_runs;
+      net.new_runs = metric.net->new_runs;
+      keep_weaker(test(net), metric.net->cause);
+    }
     if (double growth = traffic_excused_by(best_gain); metric.is_traffic() && growth > 0) {
       if (metric.figure != nullptr && metric.figure->grows_with_run)
         growth = std::min(growth, kMostOfWholeRun);

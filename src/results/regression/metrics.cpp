@@ -189,7 +189,45 @@ class MetricList {
     const bool has_same_load = !figure.is_traffic || (scale_to_usual_time(metric) && has_same_load_);
     summarize_runs(metric);
     if (!metric.gap && !figure.counts_findings()) leave_out_crashes(metric);
+    if (!metric.gap) add_net_values(metric);
+    if (!metric.gap && figure.name == checks::kStartup) metric.margin = margin_of_start(metric.before);
     add(std::move(metric), unless(has_same_load));
+  }
+
+  /// A baseline without net values has its gross ones instead, which are at least as great.
+  void add_net_values(Metric& metric) const {
+    const checks::Figure& figure = *metric.figure;
+    const auto net_of = [&](Values gross, const Samples& side) {
+      const Values net = values_in(row_in(side.named, figure.net));
+      for (std::size_t run = 0; run < net.size(); ++run) gross[run] = std::min(gross[run], net[run]);
+      return gross;
+    };
+    if (!figure.net.empty())
+      metric.net = {
+          figure.harmless == checks::Figure::Cause::timer_phase ? Reason::timer_phase : Reason::short_pause,
+          net_of(metric.old_runs, before_), net_of(metric.new_runs, now_)};
+    const double delay = usual_value(checks::kStartup, now_) - usual_value(checks::kStartup, before_);
+    if (figure.includes_start && delay > 0) {
+      Metric::Net& net =
+          metric.net.emplace(Metric::Net{Reason::slower_start, metric.old_runs, metric.new_runs});
+      for (double& each : net.new_runs) each = std::max(each - delay, 0.0);
+    }
+  }
+
+  static double usual_value(std::string_view figure, const Samples& side) {
+    const Values all = measured(values_in(row_in(side.named, figure)));
+    return all.empty() ? NAN : median_of_runs(all);
+  }
+
+  /// A start matters only as a part of a recovery. So it may grow by the margin of the times that include it,
+  /// and of a second.
+  double margin_of_start(double start) const {
+    double whole = std::max<double>(start, kSecond);
+    for (const checks::Figure* figure : checks::figures())
+      if (const double time = usual_value(figure->name, before_);
+          figure->includes_start && time < static_cast<double>(kNever))
+        whole = std::max(whole, time);
+    return 1 + (kLatencyThatMatters - 1) * whole / std::max(start, 1.0);
   }
 
   /// A run that is longer than usual may send more, in proportion. Returns false if the scenario has changed

@@ -23,6 +23,13 @@ struct Metric {
     double far_later;   ///< The fraction that is now several times later than the old percentile.
   };
 
+  /// The values without a cause that is no regression of this metric.
+  struct Net {
+    Reason cause;
+    Values old_runs;
+    Values new_runs;
+  };
+
   std::string subject;
   Kind kind;
   double before = NAN;
@@ -31,6 +38,7 @@ struct Metric {
   Values new_runs = {};
   double margin = 1;  ///< An amount must grow by this factor.
   std::optional<Percentile> percentile = {};
+  std::optional<Net> net = {};
   bool is_per_run = false;  ///< A run meets this bound wholly, or not at all.
   const scenario::Figure* figure = nullptr;
 

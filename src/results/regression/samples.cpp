@@ -99,6 +99,7 @@ void add_results(const measure::Outcome& outcome, Samples& samples) {
   for (const checks::Figure* figure : checks::figures()) {
     add_row_of(*figure, *outcome.programs, samples);
     if (figure->is_traffic) add_row_of({.name = figure->per, .meaning = ""}, *outcome.programs, samples);
+    add_row_of({.name = figure->net, .meaning = "", .total = figure->total}, *outcome.programs, samples);
   }
   std::map<std::string, Row>& findings = samples.findings.emplace();
   // An endless exchange only restates the traffic, which has its own metrics.

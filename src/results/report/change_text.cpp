@@ -85,6 +85,12 @@ std::pair<std::string_view, std::string_view> words_of_reason(Reason reason) {
       return {"new_expectation", "it is new and does not hold"};
     case Reason::no_longer_measured:
       return {"no_longer_measured", "the baseline measured it, and no new run does"};
+    case Reason::timer_phase:
+      return {"timer_phase", "a slow timer may only have another phase"};
+    case Reason::short_pause:
+      return {"short_pause", "the failure detector sits out short pauses"};
+    case Reason::slower_start:
+      return {"slower_start", "nodes take longer to start"};
     case Reason::no_evidence:
       break;
   }
