@@ -24,6 +24,7 @@ inline constexpr std::string_view kUndone = "undone";
 inline constexpr std::string_view kMisordered = "misordered";
 inline constexpr std::string_view kDisagreements = "disagreements";
 inline constexpr std::string_view kStartup = "startup";
+inline constexpr std::string_view kWaived = "waived";
 inline constexpr std::string_view kBroken = "broken";
 inline constexpr std::string_view kBreaches = "breaches";
 inline constexpr std::string_view kObjections = "objections";

@@ -110,10 +110,6 @@ class Settled final : public Check {
     if (last_.empty()) found.cannot_judge(kBroken, "no node was up to answer the invariants");
     for (const auto& [key, last] : last_) {
       if (!last.why_not.empty()) found.cannot_judge(kBroken, last.why_not);
-      if (!last.why_waived.empty())
-        found.bounds.try_emplace(
-            "the invariant " + quote(key.first),
-            fmt::format("it does not hold on node {}, but {}", key.second, last.why_waived));
       if (!last.broken) continue;
       measure::Finding finding = *last.broken;
       finding.at = history_.phase().at;
@@ -145,7 +141,6 @@ class Settled final : public Check {
   struct Last {
     std::optional<measure::Finding> broken = {};
     std::string why_not = {};  // it gave no answer
-    std::string why_waived = {};
   };
 
   void take(const history::Inquiry& inquiry) {
@@ -155,7 +150,7 @@ class Settled final : public Check {
       return note_relapse(inquiry, name, ask);
     if (history_.phase().phase == history::Phase::wait && inquiry.holds == false && !ask.is_always)
       broken_at_ = inquiry.at;
-    Last& last = last_[{name, inquiry.node}] = {.why_waived = std::string(inquiry.why_waived)};
+    Last& last = last_[{name, inquiry.node}] = {};
     if (!inquiry.holds)
       last.why_not = why_unanswered(inquiry);
     else if (!*inquiry.holds && (!ask.is_always || inquiry.is_excepted))

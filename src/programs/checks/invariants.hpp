@@ -20,4 +20,7 @@ measure::Finding finding_of(const history::Inquiry& inquiry, const scenario::Ask
 /// So long a watch shows an invariant that a timer breaks. Most timers fire at least once a minute.
 inline constexpr Duration kToRelapse = 70 * kSecond;
 
+/// Returns the name of the tally that counts the violations which a figure leaves out, since they are waived.
+inline std::string tally_of_waivers(std::string_view figure) { return "waived_" + std::string(figure); }
+
 }  // namespace hearsay::checks

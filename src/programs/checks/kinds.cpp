@@ -56,7 +56,8 @@ const std::vector<Kind>& kinds() {
                                           ROW(warning_lasting_invariants),
                                           ROW(after_load),
                                           ROW(since_fault),
-                                          ROW(startup)};
+                                          ROW(startup),
+                                          ROW(waivers)};
 #undef ROW
   return table;
 }

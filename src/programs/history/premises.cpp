@@ -1,5 +1,6 @@
 #include "programs/history/premises.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <set>
 
@@ -8,9 +9,49 @@
 namespace hearsay::history {
 namespace {
 
-bool is_mild_loss(const scenario::Fault& fault) {
-  return fault.drops_uniformly() && fault.has("probability") && !fault.ramp &&
-         fault.get<double>("probability") <= 0.1;
+/// No election times out for so short a delay or outage.
+constexpr Duration kTooShortToUnseat = 100 * kMillisecond;
+
+bool is_short_delay(const scenario::Fault& fault) {
+  if (!fault.has("delay") || fault.ramp) return false;
+  const auto delay = fault.get<DurationModel>("delay");
+  const Duration spread = delay.jitter > 0 ? delay.jitter : delay.mean;
+  return delay.high <= kTooShortToUnseat ||
+         (delay.shape != DurationModel::Shape::uniform &&
+          std::max(delay.low, delay.mean + 5 * spread) <= kTooShortToUnseat);
+}
+
+/// Whether a fault hits only nodes without a vote.
+bool spares(const scenario::Fault& fault, const scenario::Selector& voters, NodeId nodes) {
+  if (fault.is_on_messages || fault.effect == scenario::Effect::asks || !fault.has("nodes")) return false;
+  const auto targets = fault.get<scenario::Selector>("nodes");
+  if (targets.kind != scenario::Selector::Kind::ids || targets.random()) return false;
+  for (NodeId node = 0; node < nodes; ++node)
+    if (scenario::selects(targets, node) && scenario::selects(voters, node)) return false;
+  return true;
+}
+
+bool can_block_quorum(const scenario::Fault& fault, const scenario::Ask& invariant, NodeId nodes) {
+  using scenario::Effect;
+  if (invariant.needs_quorum && !invariant.needs_any && spares(fault, *invariant.needs_quorum, nodes))
+    return false;
+  const bool is_brief = fault.window.every == 0 && fault.window.length <= kTooShortToUnseat;
+  switch (fault.effect) {
+    case Effect::copies:
+    case Effect::settles:
+      return false;
+    case Effect::delays:
+    case Effect::reorders:
+      return !is_short_delay(fault);
+    case Effect::drops:
+      return !is_brief && !(fault.is_uniform && fault.has("probability") && !fault.ramp &&
+                            fault.get<double>("probability") <= 0.1);
+    case Effect::separates:
+    case Effect::pauses:
+      return !is_brief;
+    default:
+      return true;
+  }
 }
 
 }  // namespace
@@ -49,7 +90,8 @@ std::string why_waived(const scenario::Ask& invariant, NodeId node, const scenar
     if (is_lost(each) && (!invariant.needs_quorum || scenario::selects(*invariant.needs_quorum, each)))
       losses.insert(lives.last_end(each).by);
   const auto may_unseat = [&](Fate step) {
-    return !losses.contains(step) && (step == kGoesOn || !is_mild_loss(scenario.faults.at(step - 1U)));
+    return !losses.contains(step) &&
+           (step == kGoesOn || can_block_quorum(scenario.faults.at(step - 1U), invariant, history.nodes()));
   };
   const bool has_other_faults = history.disturbances().last_change(may_unseat) != kEver;
   return !losses.empty() && has_other_faults

@@ -88,6 +88,18 @@ class Alarms {
     }
   }
 
+  /// A baseline that has not counted waived violations may have had the same ones.
+  void note_waivers() {
+    if (!now_.outcome.programs) return;
+    for (const measure::Finding& finding : now_.outcome.programs->findings_of(checks::kWaived)) {
+      Metric& metric = *find(Kind::signature, checks::signature_of(finding));
+      metric.figure = checks::figure_named(checks::kWaived);
+      if (before_.named.contains(std::string(checks::kWaived))) continue;
+      metric.before = NAN;
+      metric.gap = Reason::no_baseline_value;
+    }
+  }
+
   /// A crash may have caused the detection that the baseline measured, so its fix may end that metric.
   void add_vanished_metrics() {
     const auto crashes = before_.named.find(std::string(checks::kCrashes));
@@ -143,6 +155,7 @@ void add_alarms(const Samples& before, const Samples& samples, const NewRuns& no
   for (std::size_t i = 0; i < now.scenario.expectations.size(); ++i) alarms.add_expectation(i);
   alarms.note_latency_bounds();
   alarms.add_failures();
+  alarms.note_waivers();
   if (terms.asks_the_same) alarms.add_vanished_metrics();
 }
 

@@ -105,7 +105,8 @@ void add_results(const measure::Outcome& outcome, Samples& samples) {
   // An endless exchange only restates the traffic, which has its own metrics.
   for (const measure::Finding& finding : outcome.programs->findings)
     if (const checks::Figure* const figure = checks::figure_named(finding.figure);
-        figure == nullptr ? finding.flaw.kind != checks::kEndlessExchange.kind : figure->counts_findings())
+        figure == nullptr ? finding.flaw.kind != checks::kEndlessExchange.kind
+                          : figure->counts_findings() || figure->name == checks::kWaived)
       findings.try_emplace(checks::signature_of(finding), samples.runs()).first->second.at(finding.run) = 1;
   samples.slowest.assign(samples.runs(), 0);
   for (const measure::VersionRecord& version : outcome.versions)

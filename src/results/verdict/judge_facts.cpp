@@ -15,6 +15,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/invariants.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
@@ -254,6 +255,18 @@ std::string first_finding(const Condition& condition, const Outcome& outcome, st
   return text;
 }
 
+/// Returns "" if a count of 0 shows that a check has held.
+std::string why_zero_says_nothing(const checks::Figure& figure, const measure::Programs& found) {
+  if (const auto why = found.inapplicable.find(figure.name); why != found.inapplicable.end())
+    return "does not apply: " + why->second;
+  const auto has_waivers = [tally = checks::tally_of_waivers(figure.name)](const measure::Tallies& run) {
+    return run.contains(tally);
+  };
+  return std::ranges::any_of(found.figures, has_waivers)
+             ? "not checked: an invariant is violated, but the faults waive it"
+             : "";
+}
+
 }  // namespace
 
 std::vector<Fact> facts_of(const Scenario& scenario, const Outcome& run) {
@@ -315,9 +328,8 @@ void judge_fact(const Scenario& scenario, std::size_t expectation, const Outcome
   }
   judged.verdict = worst.verdict;
   if (condition.figure != nullptr && outcome.programs && value == 0 && worst.verdict == Verdict::pass)
-    if (const auto why = outcome.programs->inapplicable.find(condition.figure->name);
-        why != outcome.programs->inapplicable.end()) {
-      judged.why = "does not apply: " + why->second;
+    if (std::string why = why_zero_says_nothing(*condition.figure, *outcome.programs); !why.empty()) {
+      judged.why = std::move(why);
       judged.is_waived = true;
       return;
     }
