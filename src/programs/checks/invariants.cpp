@@ -163,9 +163,12 @@ class Settled final : public Check {
                                                own->second.lasts_until != kEver && inquiry.holds)
       own->second.lasts_until = *inquiry.holds ? kEver : inquiry.at;
     if (inquiry.holds != false || history_.phase().phase != history::Phase::end || settles() != 0) return;
-    measure::Finding finding = finding_of(
-        inquiry, ask, fmt::format("again at {}, after the cluster had recovered", shown_time(inquiry.at)));
-    finding.flaw = {"relapses", "an invariant should keep holding once the cluster has recovered"};
+    measure::Finding finding =
+        finding_of(inquiry, ask,
+                   fmt::format("again at {}, after {}", shown_time(inquiry.at),
+                               history_.disturbances().has_any() ? "the cluster had recovered"
+                                                                 : "it had held, and without any fault"));
+    finding.flaw = {"relapses", "an invariant should keep holding while no fault acts"};
     finding.old_mark.reset();
     relapses_.try_emplace(name, Relapse{std::move(finding)});
   }
