@@ -43,6 +43,7 @@ struct Comparison {
   std::function<std::optional<baseline::Block>()> measure_older = {};
   bool adds_runs =
       false;  ///< A program gets more runs within the budget: for a baseline, or if it looks worse.
+  std::set<NodeId> unchanged_nodes = {};  ///< `older` has the same command for these.
 };
 
 /// Gives each scenario its baseline. Throws InputError if the two cannot be compared. Notes all other

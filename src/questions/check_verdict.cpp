@@ -36,6 +36,10 @@ void add_doubts(const Comparison& work, std::uint64_t least, std::uint32_t most,
   for (const regression::Change& change : check.changes) {
     if (change.reason == regression::Reason::no_longer_holds)
       check.reasons.push_back(change.subject + " held before the change");
+    if (change.reason == regression::Reason::same_program)
+      check.reasons.push_back(change.subject +
+                              ": this failure may be new, since its node runs the same program on both "
+                              "sides; compare with a baseline");
     if (change.reason == regression::Reason::inexact)
       return check.reasons.push_back(report::name(change) + " may be worse; " +
                                      verdict::why_unsure(work.scenario, now));
@@ -71,9 +75,10 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
     check.reasons.push_back(outsiders + ", so these runs are not checked; keep other clients away");
     return check;
   }
-  check.changes = regression::compare(
-      before, {work.scenario, now, check.result.judgement},
-      {error, work.before->keys, regression::asks_the_same(work.before->keys, work.keys), is_cut_short});
+  check.changes =
+      regression::compare(before, {work.scenario, now, check.result.judgement},
+                          {error, work.before->keys, regression::asks_the_same(work.before->keys, work.keys),
+                           is_cut_short, work.unchanged_nodes});
   if (const auto median = before.pace.find("p50");
       now.clock && median != before.pace.end() && now.clock->slack > median->second.latency / 10)
     check.gaps.push_back(

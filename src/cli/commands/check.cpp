@@ -41,6 +41,7 @@
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/worlds.hpp"
+#include "scenario/groups.hpp"
 #include "scenario/keys.hpp"
 #include "scenario/mount_date.hpp"
 
@@ -197,12 +198,17 @@ std::vector<Comparison> work_against(std::vector<Comparison> all, const CheckOpt
     need_hearsay(options.against);
   for (Comparison& work : all) {
     work.against = true;
-    if (!work.scenario.programs.command.empty())
-      work.older = with_older_program(work.scenario, options.against);
-    else
+    if (work.scenario.programs.command.empty()) {
       work.measure_older = [&options, scenario = work.scenario, runs = work.runs] {
         return measure_with(options.against, scenario, options.overrides, runs, options.jobs);
       };
+      continue;
+    }
+    work.unchanged_nodes = unchanged_nodes(
+        work.scenario, work.older.emplace(with_older_program(work.scenario, options.against)));
+    if (!work.unchanged_nodes.empty())
+      work.gaps.push_back("not compared, since --against does not change the command of their group: " +
+                          scenario::nodes_in_words(work.scenario.programs, work.unchanged_nodes));
   }
   return all;
 }

@@ -10,6 +10,37 @@
 #include "scenario/placeholders.hpp"
 
 namespace hearsay::cli {
+namespace {
+
+/// Groups and faults with a command of their own keep their arguments, and get the older program or script.
+void replace_whole_command(const std::string& older, scenario::Scenario& scenario) {
+  const std::string& folder = scenario.programs.folder;
+  const std::string newer = scenario.programs.command;
+  const StartedProgram own = program_started_by(newer, folder, {});
+  const StartedProgram other = program_started_by(older, folder, {});
+  const NamedFile& file =
+      other.script.name.empty() || other.script == own.script ? other.program : other.script;
+  for (std::string* command : scenario::commands_in(scenario)) {
+    if (*command == newer)
+      *command = older;
+    else if (other != own && !file.path.empty())
+      if (std::string changed = with_other_program(*command, own, file.name, folder); !changed.empty())
+        *command = std::move(changed);
+  }
+}
+
+}  // namespace
+
+std::set<NodeId> unchanged_nodes(const scenario::Scenario& newer, const scenario::Scenario& older) {
+  std::set<NodeId> nodes;
+  for (std::size_t i = 0; i < newer.programs.groups.size(); ++i) {
+    const scenario::Group& group = newer.programs.groups[i];
+    if (group.command.empty() || group.command != older.programs.groups[i].command) continue;
+    for (NodeId node = 0; node < newer.cluster.nodes; ++node)
+      if (group.nodes.random() || scenario::selects(group.nodes, node)) nodes.insert(node);
+  }
+  return nodes;
+}
 
 scenario::Scenario with_older_program(scenario::Scenario scenario, const std::string& against) {
   if (scenario::has_containers(scenario.programs) && !scenario.programs.groups.empty())
@@ -25,7 +56,7 @@ scenario::Scenario with_older_program(scenario::Scenario scenario, const std::st
   };
   if (!scenario.programs.server || !has_placeholders(scenario.programs.command) || has_placeholders(older) ||
       !trimmed(given.before + given.after).empty()) {
-    scenario.programs.command = older;
+    replace_whole_command(older, scenario);
     return scenario;
   }
   if (std::error_code error;

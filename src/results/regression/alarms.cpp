@@ -85,6 +85,9 @@ class Alarms {
         metric->alarm = Reason::new_bug;
       else if (is_new && !metric->gap && !metric->alarm)
         metric->alarm = Reason::new_failure;
+      else if (!metric->alarm && ruling.standing == checks::Standing::fails &&
+               terms_.unchanged_nodes.contains(finding.node))
+        metric->alarm = Reason::same_program;
     }
   }
 

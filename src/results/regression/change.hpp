@@ -48,6 +48,7 @@ enum class Reason : std::uint8_t {
   cut_short,
   new_failure,
   no_longer_holds,
+  same_program,  ///< A node has failed that runs the same program on both sides.
 
   // Worse without statistics.
   new_bug,

@@ -3,6 +3,7 @@
 // Gives each metric its status. `check`, `compare` and `sweep` all ask here. docs/contributing/comparisons.md
 // shows the way.
 
+#include <set>
 #include <vector>
 
 #include "results/regression/change.hpp"
@@ -23,6 +24,8 @@ struct Terms {
   Keys old_keys = {};
   bool asks_the_same = false;  ///< The new runs must yield each metric of the old ones.
   bool is_cut_short = false;   ///< The runs end before their budget, so a hint of a loss is no pass.
+  std::set<NodeId> unchanged_nodes =
+      {};  ///< These run the new program on both sides, so their failures may be new.
 };
 
 /// Returns one change for each metric of either side.

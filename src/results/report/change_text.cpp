@@ -91,6 +91,8 @@ std::pair<std::string_view, std::string_view> words_of_reason(Reason reason) {
       return {"short_pause", "the failure detector sits out short pauses"};
     case Reason::slower_start:
       return {"slower_start", "nodes take longer to start"};
+    case Reason::same_program:
+      return {"same_program", "the failing node runs the same program on both sides"};
     case Reason::no_evidence:
       break;
   }
