@@ -176,5 +176,13 @@ TEST_F(SlowImageSources, OneThatIsSilentIsNamedWhileHearsayWaits) {
   EXPECT_EQ(waiting.wait().exit_code, 69);
 }
 
+TEST_F(ImageSources, ATestInAnotherFolderFindsTheComposeFileOfTheWorkingFolder) {
+  write_project_with_two_releases();
+  folder_.write("Dockerfile", "new");
+  std::filesystem::create_directory(folder_.path("tests"));
+  std::filesystem::rename(folder_.path("it.toml"), folder_.path("tests/it.toml"));
+  EXPECT_EQ(json_of("tests/it.toml")["verdict"], "pass");
+}
+
 }  // namespace
 }  // namespace hearsay::cli

@@ -1,0 +1,108 @@
+// Each metric gets one status, and no pass hides a metric.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <rapidcheck/gtest.h>
+
+#include "programs/checks/kinds.hpp"
+#include "tests/regression/sides.hpp"
+
+namespace hearsay::regression {
+namespace {
+
+using Tallied = std::map<std::string, std::int64_t>;
+
+measure::Outcome runs_with(const Tallied& figures, const scenario::Scenario& scenario = expecting({}),
+                           int count = 24) {
+  measure::Outcome one = outcome_of(10, 0);
+  measure::Programs& found = one.programs.emplace();
+  found.figures.resize(1);
+  for (const auto& [name, value] : figures) found.measure(name).add(value);
+  one.facts = facts_of(scenario, one);
+  measure::Outcome all = one;
+  for (int run = 1; run < count; ++run) measure::merge(all, measure::Outcome(one));
+  return all;
+}
+
+std::vector<Change> changes_of_check(const Tallied& before, const Tallied& now) {
+  const scenario::Scenario scenario = expecting({});
+  return compare(samples_of(scenario, runs_with(before)), {scenario, runs_with(now), {}},
+                 {.error = 1e-5, .asks_the_same = true});
+}
+
+std::pair<Status, Reason> decision_on(const std::string& subject, const Tallied& before, const Tallied& now) {
+  std::vector<Change> all = changes_of_check(before, now);
+  std::erase_if(all, [&](const Change& each) { return each.subject != subject; });
+  return {all.at(0).status, all.at(0).reason};
+}
+
+RC_GTEST_PROP(Decide, EachMetricOfEitherSideGetsExactlyOneStatus, ()) {
+  Tallied before;
+  Tallied now;
+  for (const checks::Figure* figure : checks::figures())
+    for (Tallied* side : {&before, &now})
+      if (*rc::gen::arbitrary<bool>()) (*side)[std::string(figure->name)] = *rc::gen::element(0, 1, 500);
+  const std::vector<Change> all = changes_of_check(before, now);
+  for (const checks::Figure* figure : checks::figures()) {
+    const std::string name(figure->name);
+    RC_ASSERT(std::ranges::count(all, name, &Change::subject) ==
+              (before.contains(name) || now.contains(name) ? 1 : 0));
+    if (before.contains(name) != now.contains(name))
+      RC_ASSERT(std::ranges::find(all, name, &Change::subject)->status >= Status::not_compared);
+  }
+}
+
+RC_GTEST_PROP(Decide, AnExpectationThatHeldAndNowAlwaysFailsNeverPasses, ()) {
+  const std::string that = *rc::gen::element<std::string>("detection <= 1s", "unnoticed_pause <= 1s",
+                                                          "startup <= 1s", "traffic <= 1000000");
+  const scenario::Scenario scenario = expecting({that});
+  const auto side = [&](std::int64_t value) {
+    return runs_with({{that.substr(0, that.find(' ')), value}, {"crashes", *rc::gen::element(0, 1)}},
+                     scenario, *rc::gen::inRange(1, 30));
+  };
+  const Samples before = samples_of(scenario, side(kSecond - *rc::gen::inRange(0, 999)));
+  const std::vector<Change> all = changes(before, scenario, side(kSecond + *rc::gen::inRange(1, 999)), 1e-5);
+  RC_ASSERT(std::ranges::find(all, that, &Change::subject)->status >= Status::undecided);
+}
+
+TEST(Decide, TrafficBesideABaselineThatAlwaysCrashedIsNotCompared) {
+  EXPECT_EQ(decision_on("bytes", {{"crashes", 1}, {"bytes", 100}}, {{"crashes", 0}, {"bytes", 3'500}}),
+            std::pair(Status::not_compared, Reason::crashes));
+}
+
+TEST(Decide, AGainIsBetterAndExcusesTraffic) {
+  const Tallied before = {{"detection", 4 * kSecond}, {"bytes", 100}};
+  const Tallied now = {{"detection", 3 * kSecond}, {"bytes", 290}};
+  EXPECT_EQ(decision_on("bytes", before, now), std::pair(Status::excused, Reason::gain));
+  EXPECT_EQ(decision_on("detection", before, now).first, Status::better);
+}
+
+TEST(Decide, AVanishedMetricIsWorseUnlessItsCheckOnlyWarns) {
+  EXPECT_EQ(decision_on("detection", {{"detection", kSecond}}, {}),
+            std::pair(Status::worse, Reason::no_longer_measured));
+  EXPECT_EQ(decision_on("mistaken", {{"mistaken", 0}}, {}).first, Status::worse);
+  EXPECT_EQ(decision_on("islands", {{"islands", 0}}, {}),
+            std::pair(Status::not_compared, Reason::no_value_now));
+}
+
+TEST(Decide, IdleTrafficIsWorseOnlyIfItsQuietestWindowIs) {
+  for (const Tallied& before : {Tallied{{"traffic", 12}, {"steady_traffic", 12}}, Tallied{{"traffic", 12}}}) {
+    EXPECT_EQ(decision_on("traffic", before, {{"traffic", 18}, {"steady_traffic", 12}}),
+              std::pair(Status::excused, Reason::timer_phase));
+    EXPECT_EQ(decision_on("traffic", before, {{"traffic", 18}, {"steady_traffic", 18}}).first, Status::worse);
+  }
+}
+
+TEST(Decide, ASlowerStartIsWorseUnderItsOwnName) {
+  const Tallied before = {{"startup", kMillisecond}, {"merge", kSecond}};
+  const Tallied now = {{"startup", 2 * kSecond}, {"merge", 3 * kSecond}};
+  EXPECT_EQ(decision_on("startup", before, now).first, Status::worse);
+  EXPECT_EQ(decision_on("merge", before, now), std::pair(Status::excused, Reason::slower_start));
+  EXPECT_EQ(decision_on("merge", before, {{"startup", 2 * kSecond}, {"merge", 5 * kSecond}}).first,
+            Status::worse);
+  EXPECT_EQ(decision_on("startup", before, {{"startup", 9 * kMillisecond}, {"merge", kSecond}}).first,
+            Status::same);
+}
+
+}  // namespace
+}  // namespace hearsay::regression
