@@ -18,6 +18,7 @@
 #include "base/errors.hpp"
 #include "base/memory.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/heartbeat.hpp"
 #include "cli/help/help.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/examples.hpp"
@@ -176,6 +177,7 @@ int run_command_line(int argc, char** argv, const char* version, const char* com
   if (argc > 0) set_program_name(argv[0]);
   int exit_code = kPass;
   try {
+    heartbeat().start();
     exit_code = run_command(argc, argv, version, commit);
   } catch (...) {
     const Failure thrown = failure();
@@ -183,6 +185,7 @@ int run_command_line(int argc, char** argv, const char* version, const char* com
     tell(annotations_of_failure());
     exit_code = thrown.exit_code;
   }
+  heartbeat().stop();
   return exit_code_of_output(exit_code);
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 
-// Shows that long work goes on. A terminal gets a bar and the time that is left, and a pipe or a log a line
-// now and then.
+// Shows that long work goes on. A terminal gets a line of progress. A pipe or a log gets that line whenever
+// the command has been silent for nearly 30 s.
 
 #include <condition_variable>
 #include <functional>
@@ -14,15 +14,25 @@
 
 namespace hearsay::cli {
 
-class Heartbeat {
+class Heartbeat final : public runner::Listener {
  public:
-  Heartbeat();
-  ~Heartbeat();
+  explicit Heartbeat(Duration longest_silence = 28 * kSecond) : longest_silence_(longest_silence) {}
+  ~Heartbeat() override { stop(); }
   Heartbeat(const Heartbeat&) = delete;
   Heartbeat& operator=(const Heartbeat&) = delete;
 
-  /// What goes on now; empty: nothing does.
-  void set(const std::string& line);
+  /// Between these two calls, a thread breaks each long silence.
+  void start();
+  void stop();
+
+  /// From now on, only notices are shown.
+  void mute();
+
+  void progress(const std::string& line) override;
+  void notice(const std::string& line) override;
+
+  /// From now on, the line has a bar and the time that is left.
+  void show_bar();
 
   /// This share of all work is done.
   void advance(double share);
@@ -36,17 +46,26 @@ class Heartbeat {
  private:
   void beat();
   std::string line_with_bar() const;
+  void draw(const std::string& line) const;
 
-  std::mutex mutex_;  // of all that follows
-  std::condition_variable ends_;
+  Duration longest_silence_;
+  std::thread thread_;
+  std::recursive_mutex mutex_;  // of all that follows
+  std::condition_variable_any ends_;
   bool is_over_ = false;
+  bool is_muted_ = false;
   std::string line_;
+  std::optional<runner::Stopwatch> since_bar_;
   double share_ = 0;
   std::optional<double> aside_;
   Duration expected_ = 0;  // for all work, when that share was done
-  runner::Stopwatch since_output_;
   runner::Stopwatch since_start_;
-  std::thread thread_;
 };
+
+/// Returns the one of this process.
+Heartbeat& heartbeat();
+
+/// Calls host::be_guarded, whose forks no thread survives.
+void be_guarded();
 
 }  // namespace hearsay::cli

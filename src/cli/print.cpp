@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -19,6 +20,13 @@ namespace hearsay::cli {
 namespace {
 
 int first_error = 0;  // errno
+
+const runner::Stopwatch& since_launch() {
+  static const runner::Stopwatch stopwatch;
+  return stopwatch;
+}
+
+std::atomic<Duration> last_output = 0;
 
 void note_error(bool failed) {
   if (failed && first_error == 0) first_error = errno;
@@ -51,14 +59,6 @@ std::string_view variable_text(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-/// Replaces the progress line on stderr, cut to the width of the terminal.
-void tell_progress(std::string_view line) {
-  const std::string shown = printable(line);
-  std::size_t end = std::min(shown.size(), columns_of(STDERR_FILENO) - 1);
-  while (!starts_character(shown[end])) --end;
-  tell(Verbatim{"\r\x1b[K" + shown.substr(0, end)});
-}
-
 }  // namespace
 
 std::string harmless(std::string_view text, bool colour) {
@@ -76,6 +76,7 @@ void print(std::string_view text) { print(Verbatim{harmless(text)}); }
 
 void print(const Verbatim& verbatim) {
   const std::string& text = verbatim.text;
+  if (!text.empty()) last_output = since_launch().passed();
   note_error(std::fwrite(text.data(), 1, text.size(), stdout) != text.size() || std::fflush(stdout) != 0);
 }
 
@@ -84,6 +85,7 @@ bool lost_output() { return first_error != 0; }
 void tell(std::string_view text) { tell(Verbatim{harmless(text)}); }
 
 void tell(const Verbatim& verbatim) {
+  if (!verbatim.text.empty()) last_output = since_launch().passed();
   static_cast<void>(std::fwrite(verbatim.text.data(), 1, verbatim.text.size(), stderr));
   std::fflush(stderr);
 }
@@ -103,22 +105,7 @@ bool takes_colours(int descriptor) {
   return takes_escape_codes(descriptor) && variable_text("NO_COLOR").empty();
 }
 
-runner::Listener& progress_line(bool quiet) {
-  class Log final : public runner::Listener {
-    void notice(const std::string& line) override { tell(line + '\n'); }
-  };
-  class Terminal final : public runner::Listener {
-    void progress(const std::string& line) override { tell_progress(line); }
-    void notice(const std::string& line) override {
-      tell_progress("");
-      complain(line + '\n');
-    }
-  };
-  static Log log;
-  static Terminal terminal;
-  if (quiet || !takes_escape_codes(STDERR_FILENO)) return log;
-  return terminal;
-}
+Duration time_since_output() { return since_launch().passed() - last_output; }
 
 std::size_t columns_of(int descriptor) {
   winsize terminal{};

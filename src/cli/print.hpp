@@ -42,8 +42,9 @@ bool takes_escape_codes(int descriptor);
 /// Whether text for this descriptor gets colours. A NO_COLOR that is not empty turns them off.
 bool takes_colours(int descriptor);
 
-/// A listener that shows progress in one line, if stderr takes escape codes and unless `quiet`. An empty line
-/// erases it. Notices always go to stderr.
+Duration time_since_output();
+
+/// Returns the heartbeat, as a listener. With `quiet`, it shows only notices.
 runner::Listener& progress_line(bool quiet = false);
 
 /// How many columns a terminal has. Elsewhere, as many as $COLUMNS says, or 80.

@@ -51,18 +51,11 @@ void check_that_it_fits(const scenario::Scenario& scenario, std::uint32_t runs) 
 }
 
 std::string real_time_notice(const std::vector<const scenario::Scenario*>& scenarios, std::uint32_t runs) {
-  constexpr std::uint64_t kFew = 50;
   Duration longest = 0;
-  std::uint64_t of_programs = 0;
   for (const scenario::Scenario* scenario : scenarios) {
-    if (world_named(scenario->world).deterministic) continue;
-    if (may_have_virtual_time(*scenario))
-      of_programs += runs;
-    else
+    if (!world_named(scenario->world).deterministic && !may_have_virtual_time(*scenario))
       longest += scenario::last_deadline(*scenario) * runs;
   }
-  if (of_programs > kFew)
-    return fmt::format("this runs the program up to {} times, about 100 times a minute\n", of_programs);
   if (longest == 0) return "";
   const Duration seconds = (longest + kSecond - 1) / kSecond;
   const bool may_wait =

@@ -19,6 +19,7 @@
 #include "base/units.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/heartbeat.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/kept_run.hpp"
@@ -274,7 +275,7 @@ int test_program(const TestOptions& options) {
     return kPass;
   }
   options.outputs.check({});
-  host::be_guarded();
+  be_guarded();
   runner::catch_interrupts();
   const programs::Found found =
       programs::probe({test.command, test.nodes, test.workload, runner::interrupted});

@@ -5,11 +5,11 @@
 #include <map>
 #include <set>
 
+#include "cli/heartbeat.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "describing/completion.hpp"
 #include "describing/image_choice.hpp"
-#include "programs/host/guard.hpp"
 #include "results/report/table.hpp"
 #include "runner/local.hpp"
 #include "scenario/written.hpp"
@@ -17,7 +17,7 @@
 namespace hearsay::cli {
 
 std::vector<std::string> complete_images(scenario::Table& tree, const scenario::Scenario& read) {
-  host::be_guarded();
+  be_guarded();
   note_secrets(read);
   static std::map<std::string, describing::Completion> completed;
   const std::string key = scenario::to_toml(tree);

@@ -9,13 +9,13 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "cli/heartbeat.hpp"
 #include "cli/input/folders.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/environment.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/shards/search_parts.hpp"
-#include "programs/host/guard.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/load.hpp"
 
@@ -76,7 +76,7 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
     });
   if (!problems.empty()) throw InputError(std::move(problems));
   if (std::ranges::any_of(scenarios, [](const auto& scenario) { return !scenario.programs.command.empty(); }))
-    host::be_guarded();
+    be_guarded();
   return scenarios;
 }
 

@@ -19,8 +19,8 @@
 
 #include "base/errors.hpp"
 #include "cli/exit_code.hpp"
+#include "cli/heartbeat.hpp"
 #include "cli/input/variants.hpp"
-#include "programs/host/guard.hpp"
 #include "runner/interrupt.hpp"
 
 namespace hearsay::cli {
@@ -94,7 +94,7 @@ class OtherHearsay {
 }  // namespace
 
 void need_hearsay(const std::string& path) {
-  host::be_guarded();  // so the other hearsay ends even if this one is killed
+  be_guarded();  // so the other hearsay ends even if this one is killed
   const OtherHearsay other;
   if (other.run({path, "--version"}) != kPass || !other.said().starts_with("hearsay "))
     throw InputError(fmt::format(

@@ -12,13 +12,13 @@
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "cli/heartbeat.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "cli/try/described.hpp"
 #include "cli/try/old_description.hpp"
-#include "programs/host/guard.hpp"
 #include "programs/maelstrom/probe.hpp"
 #include "programs/workload/kinds.hpp"
 #include "questions/try/profile.hpp"
@@ -64,7 +64,7 @@ UnknownServer::UnknownServer(const std::string& command, drafting::Listening its
     : CannotRun(why_undescribed(command, its_ports)), ports(std::move(its_ports)) {}
 
 drafting::Listening refuse_server(const std::string& command) {
-  host::be_guarded();
+  be_guarded();
   runner::catch_interrupts();
   drafting::Listening ports = drafting::first_look(command, runner::interrupted);
   if (ports.any()) throw UnknownServer(command, std::move(ports));
@@ -162,7 +162,7 @@ bool add_old_release(Probed& probed, bool is_described, const SubjectOptions& op
 }  // namespace
 
 std::optional<Probed> probe_subject(const std::string& command, const SubjectOptions& options) {
-  host::be_guarded();
+  be_guarded();
   runner::catch_interrupts();
   for (const std::string& setting : options.set) check_setting(setting);
   const std::optional<questions::Subject> described = described_subject(command, options.set);

@@ -36,7 +36,9 @@ TryPrinter::TryPrinter(const TryOptions& options, const questions::Subject& subj
       outputs_(options.outputs),
       subject_(subject),
       record_(record),
-      part_(record.parts[options.shards.shard.value_or(Shard{}).number]) {}
+      part_(record.parts[options.shards.shard.value_or(Shard{}).number]) {
+  heartbeat_.show_bar();
+}
 
 report::Tried TryPrinter::result() const {
   return {record::summarize(record_, record::Scope::own_part), record_};
@@ -90,11 +92,9 @@ void TryPrinter::print_new(const std::vector<record::Line>& lines) {
         [&] { outputs_.say(report::text_of_lines(fresh, outputs_.style(), options_.keeps_going)); });
 }
 
-void TryPrinter::progress(const std::string& line) { heartbeat_.set(line); }
+void TryPrinter::progress(const std::string& line) { heartbeat_.progress(line); }
 
-void TryPrinter::takes_long(const std::string& sentence) {
-  heartbeat_.between([&] { complain(sentence + '\n'); });
-}
+void TryPrinter::takes_long(const std::string& sentence) { heartbeat_.notice(sentence); }
 
 void tell_heading(const std::string& command, const Probed& probed, const TryOptions& options) {
   const questions::Subject& subject = probed.subject;

@@ -61,7 +61,7 @@ class TryPrinter final : public questions::TryListener {
   std::size_t saved_signatures_ = 0;
   std::map<std::tuple<std::string, std::string, record::Line::End>, int> printed_;
   runner::Stopwatch stopwatch_;
-  Heartbeat heartbeat_;
+  Heartbeat& heartbeat_ = heartbeat();
   measure::Effort effort_of_reports_;
   Recorded played_;
 };
