@@ -5,6 +5,7 @@
 #include "base/errors.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
+#include "programs/checks/kinds.hpp"
 #include "results/verdict/failure.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
@@ -13,8 +14,14 @@ namespace hearsay::describing {
 
 namespace {
 
-measure::Outcome outcome_of_one_run(runner::Runner& runner, const scenario::Scenario& scenario) {
+/// A storm would stall the command before its first result. The run has seen the services by then, so it may
+/// end.
+measure::Outcome outcome_of_one_run(runner::Runner& runner, scenario::Scenario scenario) {
+  constexpr std::uint64_t kPacketsOfNode = 10'000;
+  scenario.programs.traffic_limit = {kPacketsOfNode * scenario.cluster.nodes, 10 * kSecond};
   measure::Outcome outcome = runner::run_once(runner, scenario);
+  if (const measure::Finding* const storm = checks::storm_in(outcome))
+    runner.listener().notice("a traffic storm in a preparatory run without faults: " + storm->text);
   if (outcome.interrupted) throw runner::Interrupted();
   return outcome;
 }

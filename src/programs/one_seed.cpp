@@ -19,6 +19,7 @@
 #include "measure/loss.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
+#include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
 #include "programs/phases.hpp"
 #include "programs/second_runs.hpp"
@@ -190,7 +191,8 @@ class OneSeed {
       throw CannotRun("--stop-at needs virtual time, and this program runs in real time");
     BufferedRun reported = pace_.reads_may_help ? timed_and_quiet() : quiet(scenario_, observer_, kNever);
     if (!reported.why_blind().empty()) check_description(reported);
-    if (!is_virtual_ || reported.outcome().interrupted || scenario_.programs.is_second_run)
+    if (!is_virtual_ || reported.outcome().interrupted || scenario_.programs.is_second_run ||
+        checks::storm_in(reported.outcome()) != nullptr)
       return reported.report(observer_);
     const bool is_first =
         reported.standing() && is_cheap(reported) && time_modes().is_first_failure(scenario_);

@@ -103,6 +103,7 @@ scenario::Scenario prepare(scenario::Scenario scenario, const RunRequest& reques
     programs.logs.clear();
     programs.keeps_journal = false;
     programs.stop.reset();
+    programs.traffic_limit.reset();
   }
   if (row.relation == Relation::yardstick) {
     scenario.faults.clear();

@@ -14,6 +14,7 @@ namespace hearsay::programs {
 void Stepper::watch() {
   if (const std::optional<std::uint64_t>& budget = scenario_.clients.budget)
     world_.found().cut_short = world_.found().work > *budget + extra_budget_;
+  if (const std::optional<scenario::TrafficLimit>& limit = scenario_.programs.traffic_limit) end_at(*limit);
   if (std::optional<measure::Finding> flood = world_.transport().flood()) {
     note(flood->text + " at " + shown_time(now()), flood->flaw, flood->node, {measure::Symptom::crash});
     has_failed_ = true;
@@ -26,6 +27,19 @@ void Stepper::watch() {
   if (real < next_progress_) return;
   next_progress_ = real + std::chrono::milliseconds(100);
   observer_.progress(engine::progress_of(world_.ledger(), world_.history().has_begun() ? now() : 0, last_));
+}
+
+/// The phases after the end have a load of their own, so the limit does not fit them.
+void Stepper::end_at(const scenario::TrafficLimit& limit) {
+  const std::uint64_t sent = world_.ledger().messages().sent;
+  if (!limit.is_exceeded(sent, now()) || world_.history().phase().phase >= history::Phase::end) return;
+  world_.found().cut_short = true;
+  world_.found().add(
+      checks::kWarning,
+      {.text = "the nodes sent " + shown_count(sent, scenario_.programs.server ? "packet" : "message") +
+               " in " + shown_time(now()) + ", so Hearsay ended the run",
+       .flaw = checks::kTrafficStorm,
+       .at = now()});
 }
 
 bool Stepper::has_what_it_wants(const checks::Rulings& rulings) const {

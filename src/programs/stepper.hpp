@@ -60,6 +60,7 @@ class Stepper {
 
  private:
   void watch();
+  void end_at(const scenario::TrafficLimit& limit);
 
   std::chrono::steady_clock::time_point next_progress_;
   std::size_t findings_seen_ = 0;

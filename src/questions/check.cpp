@@ -1,259 +1,108 @@
 #include "questions/check.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
-#include <array>
 #include <map>
 #include <set>
-#include <utility>
+#include <tuple>
 
-#include "base/errors.hpp"
 #include "questions/check_sides.hpp"
-#include "results/regression/amounts.hpp"
-#include "results/regression/decide.hpp"
-#include "results/regression/unpaired_test.hpp"
-#include "results/verdict/doubt.hpp"
-#include "results/verdict/verdict.hpp"
-#include "runner/listening.hpp"
-#include "runner/runs_at_once.hpp"
+#include "questions/checked_runs.hpp"
 
 namespace hearsay::questions {
 namespace {
 
-using baseline::Block;
-using scenario::Scenario;
-using verdict::Verdict;
-
-/// Throws CannotRun if the two times differ. Computation takes no virtual time, so latencies would differ,
-/// too.
-void need_same_time(const std::string& before, const std::string& now) {
-  if (before.empty() || now.empty() || before == now) return;
-  throw CannotRun(fmt::format(
-      "these runs in {} time cannot be compared with the earlier ones in {} time; measure both with --set "
-      "nodes.time=real{}",
-      now, before, now == "real" ? ", or use a machine that has virtual time" : ""));
-}
-
-/// Why an outcome must not become a baseline.
-std::vector<std::string> unsound(const Scenario& scenario, const measure::Outcome& outcome) {
-  const verdict::Judgement judgement = verdict::judge(scenario, outcome);
-  std::vector<std::string> why = judgement.reasons;
-  why.insert(why.end(), judgement.bugs.begin(), judgement.bugs.end());
-  if (const std::string outsiders = verdict::interference(outcome); !outsiders.empty())
-    why.push_back(outsiders);
-  const auto learned = [](const measure::VersionRecord& version) { return version.learnings > 0; };
-  if (scenario.publish.versions > 0 && std::ranges::none_of(outcome.versions, learned))
-    why.emplace_back("no node learned anything");
-  return why;
-}
-
-/// Tells the progress of a batch as a part of all runs.
-class LaterBatch final : public runner::Forwarding<runner::Watch> {
+/// Gives each scenario its first runs. Then the one that looks worst gets more, until one fails or all are
+/// decided.
+class SuiteCheck {
  public:
-  LaterBatch(runner::Watch& all, std::uint32_t earlier) : Forwarding(all), earlier_(earlier) {}
+  SuiteCheck(runner::Runner& runner, const std::vector<Comparison>& all, const CheckTerms& terms)
+      : runner_(runner), all_(all), terms_(terms), checked_(all.size()) {}
 
-  void done(std::uint32_t runs) override { next_.done(earlier_ + runs); }
+  std::vector<Checked> run(runner::Listener& listener) && {
+    begin(listener);
+    for (std::size_t i = 0; i < all_.size(); ++i)
+      if (open_.contains(i)) look_at(i);
+    while (!open_.empty() && !has_failed_ && !runner_.interrupted())
+      extend(std::ranges::max_element(open_, {}, [this](const auto& each) {
+               return urgency_of(each.first);
+             })->first);
+    for (const auto& [i, runs] : open_)
+      if (looks_worse(checked_[i].check.value()) || lacks_first_runs(runs))
+        judge(i, runner_.interrupted() ? "the command was interrupted" : "another scenario has regressed");
+    return std::move(checked_);
+  }
 
  private:
-  std::uint32_t earlier_;
-};
-
-/// The runs of one scenario, and those of the older program if there is no baseline.
-class CheckedRuns {
- public:
-  CheckedRuns(runner::Runner& runner, Comparison work, const CheckTerms& terms, runner::Listener& listener)
-      : runner_(runner), work_(std::move(work)), terms_(terms), listener_(listener) {}
-
-  /// Makes the first runs. Each function that runs returns false if it is interrupted.
-  bool begin() {
-    if (work_.measure_older) {
-      std::optional<Block> before = work_.measure_older();
-      if (!before) return false;
-      attach(*std::move(before), terms_, work_);
+  /// A storm costs as much as 30 runs, and the command fails anyway. So its program gets no further scenario.
+  void begin(runner::Listener& listener) {
+    std::set<std::string> storming;
+    for (std::size_t i = 0; i < all_.size() && !runner_.interrupted(); ++i) {
+      if (all_[i].lacks_baseline() || storming.contains(all_[i].scenario.programs.command)) continue;
+      try {
+        CheckedRuns runs(runner_, all_[i], terms_, listener);
+        runs.begin();
+        if (!runs.has_both_sides()) continue;
+        if (runs.has_storm()) storming.insert(all_[i].scenario.programs.command);
+        parts_ += regression::parts_of_error(runs.work().before.value().figures, runs.outcome());
+        open_.emplace(i, std::move(runs));
+      } catch (...) {
+        checked_[i].thrown = std::current_exception();
+      }
     }
-    return extend_to(work_.runs);
   }
 
-  bool extend_to(std::uint32_t runs) {
-    const runner::Stopwatch stopwatch;
-    if (work_.scenario.programs.command.empty())
-      now_ = runner::run_merged(runner_, work_.scenario, runs, listener_, work_.scenario.name);
-    else
-      run_in_turns(runs);
-    spent_ += stopwatch.passed();
-    if (runner_.interrupted() || !now_) return false;
-    if (older_) work_.before = block_of(work_, *older_, terms_);
-    if (work_.before) need_same_time(work_.before->time, time_of(*now_));
-    return true;
+  void extend(std::size_t i) try {
+    CheckedRuns& runs = open_.at(i);
+    runs.extend_to(runs.next_look(checked_[i].check.value(), all_.size()));
+    look_at(i);
+  } catch (...) {
+    checked_[i] = {.thrown = std::current_exception()};
+    open_.erase(i);
   }
 
-  /// Each of so many `scenarios` gets an equal part of the budget. Runs in real time are too slow for that.
-  std::uint32_t most_runs(std::size_t scenarios) const {
-    const measure::Outcome& now = outcome();
-    if (!work_.adds_runs || !now.programs) return now.runs;
-    const std::uint64_t work = now.programs->work / now.runs * scenarios * (older_ ? 2 : 1);
-    const auto of_baseline = static_cast<std::uint32_t>(work_.before ? work_.before->figures.runs() : 0);
-    return std::max(
-        {now.lag ? regression::kFirstRuns : regression::affordable_runs(work), now.runs, of_baseline});
+  static bool lacks_first_runs(const CheckedRuns& runs) {
+    return runs.outcome().runs < runs.work().runs && !runs.has_storm();
   }
 
-  std::size_t count_changes() const {
-    return regression::parts_of_error(work_.before.value().figures, outcome());
+  void look_at(std::size_t i) {
+    const report::Check& check = judge(i, "");
+    if (open_.at(i).next_look(check, all_.size()) > 0 || lacks_first_runs(open_.at(i))) return;
+    has_failed_ |= check.verdict == verdict::Verdict::fail;
+    open_.erase(i);
   }
 
-  report::Check judge(double error, std::size_t scenarios, bool is_cut_short = false) const {
-    report::Check check = judged_check(work_, outcome(), terms_, error, most_runs(scenarios), is_cut_short);
-    check.result.spent = spent_;
+  const report::Check& judge(std::size_t i, const std::string& why_cut_short) {
+    const CheckedRuns& runs = open_.at(i);
+    report::Check& check = checked_[i].check.emplace(judged_check(
+        runs.work(), runs.outcome(), terms_, regression::kFalseAlarm / static_cast<double>(parts_),
+        runs.most_runs(all_.size()), why_cut_short));
+    check.result.spent = runs.spent();
     return check;
   }
 
-  /// Returns the runs of the next look, or 0 if the check has its verdict. A look ends with the baseline's
-  /// seeds.
-  std::uint32_t next_look(const report::Check& check, std::size_t scenarios) const {
-    const std::uint32_t made = outcome().runs;
-    const auto is_by_statistics = [](const regression::Change& each) {
-      return each.is_worse() && each.evidence.loss == regression::Strength::significant;
-    };
-    const bool is_open =
-        check.verdict == Verdict::fail
-            ? older_ && made < regression::kFirstRuns &&
-                  std::ranges::none_of(check.changes, is_by_statistics)  // The older program may fail alike.
-            : std::ranges::any_of(check.changes, &regression::Change::wants_more_runs) ||
-                  !check.result.judgement.missed_faults.empty();
-    const auto seeds = static_cast<std::uint32_t>(work_.before.value().figures.runs());
-    const std::uint32_t next = std::min({2 * made, most_runs(scenarios), made < seeds ? seeds : 2 * made});
-    return is_open && next > made ? next : 0;
-  }
-
-  const measure::Outcome& outcome() const { return now_.value(); }
-
- private:
-  /// Two programs take turns, seed by seed, so that changes in the machine's load affect both.
-  void run_in_turns(std::uint32_t runs) {
-    constexpr std::uint32_t kSeedsOfBatch = 512;  // Each run of a batch needs its own copy of the scenario.
-    const std::uint32_t sides = work_.older ? 2 : 1;
-    const std::uint32_t made = now_ ? now_->runs : 0;
-    const auto take = [&](std::size_t i, runner::Runs run) {
-      if (run.thrown && !runner_.interrupted()) std::rethrow_exception(run.thrown);
-      if (run.outcome) runner::merge_next((i + 1) % sides == 0 ? now_ : older_, *std::move(run.outcome));
-      return true;
-    };
-    runner::Progress progress(listener_, std::nullopt, (runs - made) * sides, work_.scenario.name);
-    for (std::uint32_t first = made; first < runs && !runner_.interrupted(); first += kSeedsOfBatch) {
-      std::vector<Scenario> scenarios;
-      for (std::uint32_t run = first; run < std::min(runs, first + kSeedsOfBatch); ++run) {
-        if (work_.older) scenario::set_seed(scenarios.emplace_back(*work_.older), work_.scenario.seed + run);
-        scenario::set_seed(scenarios.emplace_back(work_.scenario), work_.scenario.seed + run);
-      }
-      LaterBatch batch(progress, (first - made) * sides);
-      runner_.run_each(scenarios, take, batch);
-    }
+  /// A new failure says most about its cause. Of scenarios that look alike, the one with the most runs is
+  /// decided soonest.
+  std::tuple<regression::Status, bool, std::uint32_t> urgency_of(std::size_t i) const {
+    const report::Check& check = checked_[i].check.value();
+    const regression::Change* const worst = report::most_telling(check.changes);
+    if (worst == nullptr) return {};
+    return {worst->status, worst->kind == regression::Kind::signature, check.result.outcome.runs};
   }
 
   runner::Runner& runner_;
-  Comparison work_;
+  const std::vector<Comparison>& all_;
   const CheckTerms& terms_;
-  runner::Listener& listener_;
-  std::optional<measure::Outcome> now_;
-  std::optional<measure::Outcome> older_;
-  Duration spent_ = 0;
+  std::vector<Checked> checked_;
+  std::map<std::size_t, CheckedRuns> open_;
+  std::size_t parts_ = 0;  // They share the chance of a false alarm.
+  bool has_failed_ = false;
 };
-
-/// Returns whether the runs came to their end. If not, the scenario has no check.
-bool try_running(Checked& checked, const std::function<bool()>& run) try {
-  checked.check.reset();
-  return run();
-} catch (...) {
-  checked.thrown = std::current_exception();
-  return false;
-}
-
-/// A traffic storm makes each run many times as slow. So a scenario that shows one gets its further runs at
-/// once. If it then fails, `failed` gets its check. Returns false if it is interrupted.
-bool decide_storm(CheckedRuns& runs, std::size_t scenarios, std::optional<report::Check>& failed) {
-  const auto is_storm = [](const regression::Change& each) {
-    return (each.kind == regression::Kind::messages ||
-            (each.kind == regression::Kind::count && each.figure->is_traffic)) &&
-           (each.is_worse() || each.is_undecided()) && each.now > regression::kSeveralTimes * each.before;
-  };
-  for (;;) {
-    report::Check check = runs.judge(
-        regression::kFalseAlarm / static_cast<double>(runs.count_changes() * scenarios), scenarios);
-    if (std::ranges::none_of(check.changes, is_storm)) return true;
-    const std::uint32_t next = runs.next_look(check, scenarios);
-    if (next == 0 && check.verdict == Verdict::fail) {
-      check.gaps.emplace_back("later scenarios did not run, since so much traffic makes each run slow");
-      failed = std::move(check);
-    }
-    if (next == 0 || !runs.extend_to(next)) return next == 0;
-  }
-}
 
 }  // namespace
 
 std::vector<Checked> check(runner::Runner& runner, const std::vector<Comparison>& all,
                            const CheckTerms& terms, runner::Listener& listener) {
-  std::vector<Checked> checked(all.size());
-  std::map<std::size_t, CheckedRuns> open;
-  std::size_t changes = 0;
-  bool has_failed = false;
-  for (std::size_t i = 0; i < all.size() && !runner.interrupted(); ++i) {
-    if (has_failed && all[i].scenario.run.first_runs) continue;
-    CheckedRuns runs(runner, all[i], terms, listener);
-    std::optional<report::Check> storm;
-    if (!try_running(checked[i], [&] {
-          return runs.begin() && (!all[i].scenario.run.first_runs || i + 1 == all.size() ||
-                                  decide_storm(runs, all.size(), storm));
-        }))
-      continue;
-    changes += runs.count_changes();
-    has_failed |= storm.has_value();
-    if (storm)
-      checked[i].check = std::move(storm);
-    else
-      open.emplace(i, std::move(runs));
-  }
-  while (!open.empty()) {
-    std::map<std::size_t, std::uint32_t> looks;
-    for (const auto& [i, runs] : open) {
-      const report::Check& check = checked[i].check.emplace(
-          runs.judge(regression::kFalseAlarm / static_cast<double>(changes), all.size()));
-      looks[i] = runs.next_look(check, all.size());
-      has_failed |= looks[i] == 0 && check.verdict == Verdict::fail;
-    }
-    for (const auto& [i, next] : looks) {
-      if (next > 0 && has_failed)
-        checked[i].check =
-            open.at(i).judge(regression::kFalseAlarm / static_cast<double>(changes), all.size(), true);
-      if (next == 0 || has_failed ||
-          !try_running(checked[i], [&runs = open.at(i), to = next] { return runs.extend_to(to); }))
-        open.erase(i);
-    }
-  }
-  return checked;
-}
-
-std::optional<NewBaseline> measure_baseline(runner::Runner& runner, const Comparison& work,
-                                            const CheckTerms& terms, runner::Listener& listener,
-                                            std::size_t scenarios) {
-  CheckedRuns runs(runner, work, terms, listener);
-  if (runner.interrupted() || !runs.begin()) return {};
-  if (const std::uint32_t most = runs.most_runs(scenarios); most > work.runs && !runs.extend_to(most))
-    return {};
-  const measure::Outcome& outcome = runs.outcome();
-  verdict::Judgement judgement = verdict::judge(work.scenario, outcome);
-  std::erase_if(judgement.expectations,
-                [](const verdict::Judged& each) { return each.severity == scenario::Severity::warn; });
-  NewBaseline measured = {block_of(work, outcome, terms), unsound(work.scenario, outcome),
-                          report::failing_expectations(judgement)};
-  for (std::string& note : measured.notes)
-    note.insert(0, "warning: this baseline fails its own expectation: ");
-  if (measured.block.figures.pace.empty() && work.scenario.publish.versions > 0)
-    measured.notes.emplace_back(
-        "at least half of the versions are lost, so hearsay check will not compare the latency");
-  return measured;
+  return SuiteCheck(runner, all, terms).run(listener);
 }
 
 }  // namespace hearsay::questions

@@ -44,15 +44,17 @@ struct Comparison {
   bool adds_runs =
       false;  ///< A program gets more runs within the budget: for a baseline, or if it looks worse.
   std::set<NodeId> unchanged_nodes = {};  ///< `older` has the same command for these.
+
+  bool lacks_baseline() const { return !against && !before; }
 };
 
-/// Gives each scenario its baseline. Throws InputError if the two cannot be compared. Notes all other
-/// differences in `told`. If an earlier release measured the baseline, leaves out what had another meaning,
-/// and gives the scenario the defaults of that release.
+/// Gives each scenario its baseline, if there is one. Throws InputError if the two cannot be compared. Notes
+/// all other differences in `told`. If an earlier release measured the baseline, leaves out what had another
+/// meaning, and gives the scenario the defaults of that release.
 void attach_baseline(const baseline::Baseline& baseline, const CheckTerms& terms,
                      std::vector<Comparison>& all);
 
-/// What came of one comparison. If it has neither member, it was interrupted.
+/// What came of one comparison. If it has neither member, it did not run.
 struct Checked {
   std::optional<report::Check> check = {};  ///< without the commands that repeat and show it
   std::exception_ptr thrown = {};
@@ -64,16 +66,16 @@ std::vector<Checked> check(runner::Runner& runner, const std::vector<Comparison>
                            const CheckTerms& terms, runner::Listener& listener = runner::nobody());
 
 struct NewBaseline {
-  baseline::Block block;
-  std::vector<std::string> unsound;  ///< why it must not be stored
-  std::vector<std::string> notes;
+  baseline::Block block = {};
+  /// It has what the block accepts. Unless it passes, the block must not be stored. There is none after an
+  /// interruption.
+  std::optional<report::Check> check = {};
+  std::exception_ptr thrown = {};
 };
 
-/// Measures one of so many `scenarios` for a baseline. Returns nothing if interrupted. Throws what a run
-/// threw.
-std::optional<NewBaseline> measure_baseline(runner::Runner& runner, const Comparison& work,
-                                            const CheckTerms& terms,
-                                            runner::Listener& listener = runner::nobody(),
-                                            std::size_t scenarios = 1);
+/// Measures each scenario for a baseline, and compares it with the `old` one.
+std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vector<Comparison>& all,
+                                          const baseline::Baseline& old, const CheckTerms& terms,
+                                          runner::Listener& listener = runner::nobody());
 
 }  // namespace hearsay::questions

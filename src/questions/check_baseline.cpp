@@ -88,16 +88,24 @@ std::string commit_rule(const Scenario& scenario) {
 
 }  // namespace
 
-void attach(Block before, const CheckTerms& terms, Comparison& work) {
-  const bool is_first = before.method == measure::Method::first;
-  if (is_first && work.keys.contains("publish.retry")) before.keys["publish.retry"] = "false";
-  const bool has_earlier_preset =
-      before.keys.contains("gossip.like") && !before.keys.contains("gossip.protocol");
+void compare_keys(Block& before, const CheckTerms& terms, Comparison& work) {
+  if (before.method == measure::Method::first && work.keys.contains("publish.retry"))
+    before.keys["publish.retry"] = "false";
   if (before.keys.contains("gossip.like")) before.keys.erase("gossip.protocol");  // see block_of
   for (auto& [key, value] : before.keys)
     if (work.keys.contains(key) && scenario::differ_only_in_secrets(value, work.keys.at(key)))
       value = work.keys.at(key);
   tell_changes(before, terms.program, work);
+  const bool loses = std::ranges::min(before.figures.committed) < before.figures.versions;
+  regression::keep_comparable(before.figures, {before.method, !work.scenario.programs.command.empty(),
+                                               regression::kills_nodes(before.keys), loses});
+}
+
+void attach(Block before, const CheckTerms& terms, Comparison& work) {
+  const bool is_first = before.method == measure::Method::first;
+  const bool has_earlier_preset =
+      before.keys.contains("gossip.like") && !before.keys.contains("gossip.protocol");
+  compare_keys(before, terms, work);
   if (has_earlier_preset && uses_preset(work.scenario)) {
     std::ranges::move(use_earlier_preset(work.scenario), std::back_inserter(work.set));
     work.told.push_back(fmt::format(
@@ -110,9 +118,6 @@ void attach(Block before, const CheckTerms& terms, Comparison& work) {
     work.told.emplace_back(
         "that release never sent a version again, so this check runs with publish.retry = false");
   }
-  const bool loses = std::ranges::min(before.figures.committed) < before.figures.versions;
-  regression::keep_comparable(before.figures, {before.method, !work.scenario.programs.command.empty(),
-                                               regression::kills_nodes(before.keys), loses});
   if (before.world == "live" && work.scenario.programs.command.empty() && !before.clock_waits)
     work.gaps.push_back(fmt::format(
         "the live runs of that earlier release may hold the machine's lag, which can hide a regression{}",
@@ -139,29 +144,29 @@ baseline::Block block_of(const Comparison& work, const measure::Outcome& outcome
           .clock_waits = outcome.clock.has_value()};
 }
 
+std::vector<std::string> mismatches(const Block& before, const Scenario& scenario) {
+  std::vector<std::string> all;
+  const auto compare = [&](std::string_view what, const auto& then, const auto& now) {
+    if (then != now) all.push_back(fmt::format("{} is {} and was {}", what, now, then));
+  };
+  compare("world", before.world, scenario.world);
+  compare("cluster.nodes", before.figures.nodes, scenario.cluster.nodes);
+  compare("cluster.commit", before.commit, commit_rule(scenario));
+  compare("publish.versions", before.figures.versions, scenario.publish.versions);
+  return all;
+}
+
 void attach_baseline(const Baseline& baseline, const CheckTerms& terms, std::vector<Comparison>& all) {
   std::vector<Problem> problems;
   for (Comparison& work : all) {
-    const Scenario& scenario = work.scenario;
-    const auto refuse = [&](std::string why) { problems.push_back({{scenario.file}, std::move(why)}); };
-    const auto found = baseline.find(scenario.name);
-    if (found == baseline.end()) {
-      refuse(fmt::format("{} has no scenario called {}; --update adds it", terms.baseline,
-                         quote(scenario.name)));
-      continue;
-    }
+    const auto found = baseline.find(work.scenario.name);
+    if (found == baseline.end()) continue;
     attach(found->second, terms, work);
-    const regression::Samples& before = work.before->figures;
-    const auto same = [&](std::string_view what, const auto& then, const auto& now) {
-      if (then != now)
-        refuse(fmt::format(
-            "{} is {} and was {} in {}: these cannot be compared; measure a new baseline with --update", what,
-            now, then, terms.baseline));
-    };
-    same("world", work.before->world, scenario.world);
-    same("cluster.nodes", before.nodes, scenario.cluster.nodes);
-    same("cluster.commit", work.before->commit, commit_rule(scenario));
-    same("publish.versions", before.versions, scenario.publish.versions);
+    for (const std::string& why : mismatches(found->second, work.scenario))
+      problems.push_back(
+          {{work.scenario.file},
+           fmt::format("{} in {}: these cannot be compared; measure a new baseline with --update", why,
+                       terms.baseline)});
   }
   if (!problems.empty()) throw InputError(std::move(problems));
 }

@@ -9,14 +9,21 @@ namespace hearsay::questions {
 /// Gives a scenario the results that it is compared with.
 void attach(baseline::Block before, const CheckTerms& terms, Comparison& work);
 
+/// Notes in `work` how the keys differ, and removes from `before` what cannot be compared. It changes no
+/// scenario.
+void compare_keys(baseline::Block& before, const CheckTerms& terms, Comparison& work);
+
+/// Says why the scenario cannot be compared with the block: "cluster.nodes is 5 and was 3".
+std::vector<std::string> mismatches(const baseline::Block& before, const scenario::Scenario& scenario);
+
 /// The time in which a user's program ran: "virtual" or "real". Empty without a program.
 std::string time_of(const measure::Outcome& outcome);
 
 baseline::Block block_of(const Comparison& work, const measure::Outcome& outcome, const CheckTerms& terms);
 
 /// Judges the runs so far. `error` is one part of the command's error. The check may make `most` runs, unless
-/// it `is_cut_short`.
+/// `why_cut_short` has a reason.
 report::Check judged_check(const Comparison& work, measure::Outcome outcome, const CheckTerms& terms,
-                           double error, std::uint32_t most, bool is_cut_short);
+                           double error, std::uint32_t most, const std::string& why_cut_short);
 
 }  // namespace hearsay::questions

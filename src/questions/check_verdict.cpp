@@ -6,6 +6,7 @@
 
 #include "base/shown.hpp"
 #include "base/units.hpp"
+#include "programs/checks/kinds.hpp"
 #include "questions/check_sides.hpp"
 #include "results/regression/decide.hpp"
 #include "results/regression/unpaired_test.hpp"
@@ -62,7 +63,8 @@ void add_doubts(const Comparison& work, std::uint64_t least, std::uint32_t most,
 }  // namespace
 
 report::Check judged_check(const Comparison& work, measure::Outcome outcome, const CheckTerms& terms,
-                           double error, std::uint32_t most, bool is_cut_short) {
+                           double error, std::uint32_t most, const std::string& why_cut_short) {
+  const bool is_cut_short = !why_cut_short.empty();
   report::Check check{.result = {work.scenario, std::move(outcome), {}, ""},
                       .against = work.against ? terms.against : terms.baseline,
                       .told = work.told,
@@ -92,11 +94,12 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
         "find out, check the code from before the change; if that fails too, renew the baseline with "
         "--update");
   if (std::ranges::any_of(check.changes, &regression::Change::is_worse)) {
+    if (checks::storm_in(now) != nullptr) check.reasons.clear();
     check.verdict = Verdict::fail;
     return check;
   }
   if (is_cut_short)
-    check.reasons.emplace_back("it got no further runs, since another scenario has regressed");
+    check.reasons.push_back("no further runs, since " + why_cut_short);
   else
     add_doubts(work, regression::least_runs(error), most, check);
   if (std::string why = coarse_reads(work.scenario, now); !why.empty() && check.reasons.empty())

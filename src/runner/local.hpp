@@ -21,6 +21,7 @@ class LocalRunner final : public Runner {
   void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs, const Keep& keep,
                 RowWatch& watch) override;
   bool interrupted() override;
+  Listener& listener() override { return listener_; }
 
  private:
   Run advising(Run run);

@@ -65,6 +65,9 @@ class Runner {
 
   /// Whether the user wants everything to end. The runner then ends its runs, whatever their watch says.
   virtual bool interrupted() = 0;
+
+  /// It gets the notices about runs.
+  virtual Listener& listener() { return nobody(); }
 };
 
 /// The outcome of a whole run. Null if the run was interrupted, or threw CannotRun. Throws all other

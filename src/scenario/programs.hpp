@@ -53,6 +53,17 @@ inline constexpr std::string_view kWorkloadOfServers = "versions";
 inline constexpr std::string_view kWorkloadOfMaps = "map";
 
 /// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
+/// A run ends when its nodes have sent more. A longer run may send more, in proportion.
+struct TrafficLimit {
+  std::uint64_t messages = 0;
+  Duration within = kSecond;
+
+  bool is_exceeded(std::uint64_t sent, Tick now) const {
+    return sent > messages && static_cast<double>(sent) / static_cast<double>(messages) >
+                                  static_cast<double>(now) / static_cast<double>(within);
+  }
+};
+
 struct Programs {
   std::string command = {};  ///< for a shell
   std::string folder = {};   ///< where it starts; may have placeholders; empty: where Hearsay was started
@@ -87,6 +98,8 @@ struct Programs {
   std::optional<Server> ungrouped = {};  ///< if they do: the server of all other nodes
   std::optional<Subnet> subnet = {};
   std::map<std::string, Selector> names = {};  ///< each stands for fixed nodes; in small letters
+
+  std::optional<TrafficLimit> traffic_limit = {};  ///< Only commands set it.
 
   // Commands set these for one run. No file does, and they change no verdict.
   std::optional<Stop> stop = {};

@@ -43,7 +43,7 @@ class SequentialCheck : public ::testing::Test {
                        .keys = {},
                        .runs = 5,
                        .adds_runs = has_full_baseline_};
-    work.before = measure_baseline(runner, work, {}).value().block;
+    work.before = measure_baseline(runner, {work}, {}, {}).at(0).block;
     EXPECT_EQ(work.before->figures.runs(), has_full_baseline_ ? 200U : 5U);
     work.runs = first;
     build = &now;
@@ -108,7 +108,7 @@ TEST_F(SequentialCheck, ATrafficStormSparesTheLaterScenariosOfASuite) {
       .keys = {},
       .runs = 6,
       .adds_runs = true};
-  work.before = measure_baseline(runner, work, {}).value().block;
+  work.before = measure_baseline(runner, {work}, {}, {}).at(0).block;
   for (const bool is_storm : {false, true}) {
     packets = is_storm ? 900 : 200;
     const std::vector<Checked> both = check(runner, {work, work}, {});

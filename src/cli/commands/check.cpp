@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <exception>
 #include <filesystem>
 #include <map>
 #include <memory>
@@ -25,19 +24,16 @@
 #include "cli/input/older_program.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/input/variants.hpp"
-#include "cli/output/annotate.hpp"
 #include "cli/output/output.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
-#include "cli/runs/check_advice.hpp"
+#include "cli/runs/check_runs.hpp"
 #include "cli/runs/other_hearsay.hpp"
 #include "questions/check.hpp"
 #include "questions/compared_runs.hpp"
 #include "results/baseline/baseline.hpp"
 #include "results/regression/unpaired_test.hpp"
 #include "results/report/layout.hpp"
-#include "results/report/notes_text.hpp"
-#include "results/report/test_suite.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/worlds.hpp"
@@ -103,79 +99,14 @@ std::vector<Comparison> work_of(const std::vector<std::string>& paths, const Ove
   return all;
 }
 
-/// Complains of an exception that a scenario ended with.
-Failure complained(const Comparison& work, const std::exception_ptr& thrown) {
-  try {
-    std::rethrow_exception(thrown);
-  } catch (...) {
-    Failure failed = failure();
-    complain(fmt::format("{}: {}\n", work.scenario.file, failed.why));
-    return failed;
-  }
-}
-
-int judge(const std::vector<Comparison>& all, const CheckOptions& options) {
-  const runner::Stopwatch stopwatch;
-  runner::LocalRunner local(options.jobs, progress_line(options.quiet));
-  std::vector<questions::Checked> checked =
-      questions::check(local, all, options, progress_line(options.quiet));
-  report::Checks checks;
-  int exit_code = runner::interrupted() ? kInterrupted : kPass;
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    if (std::optional<report::Check>& check = checked[i].check) {
-      check->result.command = command_of(options);
-      check->show = command_to_show(all[i], options);
-      checks.all.push_back(*std::move(check));
-      continue;
-    }
-    const Failure failed = checked[i].thrown ? complained(all[i], checked[i].thrown) : Failure{kPass, ""};
-    checks.missing.push_back({all[i].scenario, command_of(options), failed.why});
-    exit_code = worse(exit_code, failed.exit_code);
-  }
-  const report::Conclusion conclusion = report::conclude(checks);
-  exit_code = worse(exit_code, exit_code_of(conclusion));
-  options.outputs.say(annotations_of(checks, conclusion));
-  const report::TextStyle style = options.outputs.style();
-  std::string told = report::to_text(checks, {conclusion, style});
-  if (exit_code != kPass && exit_code != kInterrupted)
-    told += report::next_step("Reproduce", command_of(options), style);
-  if (exit_code == kFailed || exit_code == kInconclusive)
-    told += steps_to_settle(all, checks, conclusion, options);
-  options.outputs.say(told + report::text_of_end(conclusion, stopwatch.passed(), style));
-  return worse(exit_code, options.outputs.write(report::check_formats(), checks, conclusion));
-}
-
-int update(const std::vector<Comparison>& all, const CheckOptions& options) {
-  runner::LocalRunner local(options.jobs, progress_line(options.quiet));
-  Baseline blocks;
-  int exit_code = kPass;
-  for (const Comparison& work : all) {
-    try {
-      auto measured =
-          questions::measure_baseline(local, work, options, progress_line(options.quiet), all.size());
-      if (!measured) break;
-      for (const std::string& why : measured->unsound) {
-        complain(fmt::format("{}: this result cannot be a baseline: {}\n", work.scenario.file, why));
-        exit_code = worse(exit_code, kInconclusive);
-      }
-      for (const std::string& note : measured->notes)
-        options.outputs.say_line(work.scenario.file + ": " + note);
-      blocks[work.scenario.name] = std::move(measured->block);
-    } catch (...) {
-      exit_code = worse(exit_code, complained(work, std::current_exception()).exit_code);
-    }
-  }
-  if (runner::interrupted()) exit_code = kInterrupted;
-  if (exit_code != kPass) {
-    const bool is_there = std::filesystem::exists(options.baseline);
-    complain(fmt::format("{} was not {}\n", options.baseline, is_there ? "changed" : "written"));
-    return exit_code;
-  }
-  const std::size_t count = baseline::update(options.baseline, blocks);
-  options.outputs.say_line(
-      fmt::format("{} was written: measured {} of its {} scenarios", options.baseline, all.size(), count));
-  tell_of_given_secrets();
-  return kPass;
+/// A scenario that the baseline lacks stops the command only if nothing else would be compared.
+void tell_added(const std::vector<Comparison>& all, const CheckOptions& options) {
+  std::vector<Problem> problems;
+  for (const Comparison& work : all)
+    if (work.lacks_baseline()) problems.push_back({{work.scenario.file}, why_not_in_baseline(work, options)});
+  if (problems.empty()) return;
+  if (options.dry_run || problems.size() == all.size()) throw InputError(std::move(problems));
+  complain(std::string(InputError(std::move(problems)).what()) + '\n');
 }
 
 /// Throws before anything is measured if the baseline could not be written, or not be read again.
@@ -278,6 +209,7 @@ int check(const CheckOptions& options) {
     tell_missing(baseline, all, options);
   }
   all.insert(all.end(), others.begin(), others.end());
+  if (!options.update) tell_added(all, options);
   for (const std::string& file : {options.baseline, options.against})
     if (!file.empty()) files.push_back(file);
   options.outputs.check(files);
@@ -290,8 +222,10 @@ int check(const CheckOptions& options) {
   }
   std::vector<const Scenario*> scenarios;
   for (const Comparison& work : all) scenarios.insert(scenarios.end(), work.against ? 2 : 1, &work.scenario);
-  options.outputs.say(runner::real_time_notice(scenarios, all.front().runs));
-  return options.update ? update(all, options) : judge(all, options);
+  options.outputs.say(runner::real_time_notice(
+      scenarios,
+      all.front().adds_runs ? std::max(all.front().runs, regression::kFirstRuns) : all.front().runs));
+  return options.update ? run_update(all, options) : run_check(all, options);
 }
 
 std::string file_given(const std::string& file) {
@@ -328,10 +262,8 @@ void add_check(CLI::App& app, int& exit_code, const std::string& program) {
   add_jobs(command, options->jobs);
   command.add_flag("--dry-run", options->dry_run, "Validate everything and start nothing");
   command.add_flag("--quiet", options->quiet, "Do not show progress");
-  for (const report::CheckFormat& format : report::check_formats()) {
+  for (const report::CheckFormat& format : report::check_formats())
     options->outputs.add_to(command, format.name, format.summary);
-    command.get_option(fmt::format("--{}", format.name))->excludes(update);
-  }
   options->outputs.add_details_to(command, "Also print unchanged metrics, and the rules of the statistics");
   add_old_options(command, options->old);
   update->excludes("--against");

@@ -137,7 +137,7 @@ describing::DraftNames names_in_draft(const std::string& file) {
 
 Drafted text_for_compose(const std::string& compose, const std::string& file) {
   const scenario::Scenario scenario = load(std::vector{compose}, std::vector<std::string>()).front();
-  runner::LocalRunner runner(1);
+  runner::LocalRunner runner(1, progress_line());
   std::string path = compose.starts_with('/') && !is_in_working_folder(compose)
                          ? compose
                          : seen_from(file, compose).string();
@@ -168,7 +168,7 @@ Drafted text_for_program(const InitOptions& options) {
     return {TestFiles(command, probed->subject).text_of(written, place_of(options.name)), ""};
   } catch (const UnknownServer& server) {
     if (!options.row.empty() || !options.subject.from.empty()) throw;
-    runner::LocalRunner runner(1);
+    runner::LocalRunner runner(1, progress_line());
     Drafted drafted = describing::draft_description(runner, command, server.ports, names_in_draft(file));
     if (!options.subject.set.empty())
       drafted.remarks += "--set does not change a draft; write those keys into the file\n";

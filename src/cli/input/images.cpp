@@ -21,7 +21,7 @@ std::vector<std::string> complete_images(scenario::Table& tree, const scenario::
   note_secrets(read);
   static std::map<std::string, describing::Completion> completed;
   const std::string key = scenario::to_toml(tree);
-  if (runner::LocalRunner runner(1); !completed.contains(key))
+  if (runner::LocalRunner runner(1, progress_line()); !completed.contains(key))
     completed.emplace(key, describing::complete(runner, describing::with_images(tree, read), read,
                                                 describing::programs_of_images(read)));
   const describing::Completion& completion = completed.at(key);

@@ -3,13 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "base/text.hpp"
 #include "cli/input/variants.hpp"
 #include "programs/checks/judge.hpp"
 #include "results/regression/unpaired_test.hpp"
-#include "results/report/layout.hpp"
 #include "scenario/given_secrets.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -35,6 +36,15 @@ CheckOptions as_in_baseline(CheckOptions options, const Comparison& work) {
   return options;
 }
 
+/// Alone, a scenario would lose the folder that tells it from its namesakes.
+std::string command_to_add(const Comparison& work, CheckOptions options) {
+  if (std::exchange(options.is_recursive, false) && work.scenario.name.find('/') != std::string::npos)
+    options.overrides.set.push_back("name=" + scenario::toml_string(work.scenario.name));
+  options.paths = {work.scenario.file};
+  options.against.clear();
+  return command_of(options) + " --update";
+}
+
 }  // namespace
 
 std::string command_of(const CheckOptions& options, std::uint64_t runs) {
@@ -56,40 +66,49 @@ std::string command_to_show(const Comparison& work, const CheckOptions& options)
   return program_name() + " run " + shell_file(work.scenario.file) + alone.options(true) + " --repeat 1";
 }
 
-std::string steps_to_settle(const std::vector<Comparison>& all, const report::Checks& checks,
-                            const report::Conclusion& conclusion, const CheckOptions& options) {
+std::vector<report::NextStep> next_steps(const std::vector<Comparison>& all, const report::Checks& checks,
+                                         const report::Conclusion& conclusion, const CheckOptions& options) {
   std::uint64_t advised = 0;
   std::uint64_t to_accept = 0;
   bool needs_baseline = false;
   bool looks_worse = false;
+  bool has_improved = false;
   for (const Comparison& work : all)
     if (work.before && options.repeat)
       to_accept = std::max<std::uint64_t>({to_accept, *options.repeat, work.before->figures.runs()});
   for (const report::Check& check : checks.all) {
     advised = std::max(advised, check.advised_runs);
     needs_baseline |= check.advised_runs > 0 && check.needs_larger_baseline;
+    has_improved |=
+        std::ranges::count(check.changes, regression::Status::better, &regression::Change::status) > 0;
     looks_worse |= report::most_telling(check.changes) != nullptr;
     for (const measure::Finding& failure :
          checks::judge(check.result.scenario, check.result.outcome).failures())
       if (failure.run >= regression::kFirstRuns && !options.repeat)
         to_accept = std::max<std::uint64_t>({to_accept, check.result.outcome.runs, regression::kMostRuns});
   }
-  const report::TextStyle style = options.outputs.style();
-  std::string text;
-  if (advised > 0 && conclusion.verdict != verdict::Verdict::fail) {
-    text = report::next_step("Decide",
-                             needs_baseline
-                                 ? command_of(as_in_baseline(options, all.front()), advised) + " --update"
-                                 : command_of(options, advised),
-                             style);
-    if (needs_baseline)
-      text += report::remark_on_step(
-          "Run it with the code and the settings from before the change. Then check again without --repeat.",
-          style);
-  }
+  std::vector<report::NextStep> steps;
+  if (conclusion.verdict != verdict::Verdict::pass) steps.push_back({"Reproduce", command_of(options)});
+  if (advised > 0 && conclusion.verdict != verdict::Verdict::fail)
+    steps.push_back(
+        needs_baseline
+            ? report::NextStep{"Decide",
+                               command_of(
+                                   as_in_baseline(
+                                       options, *std::ranges::find(all, false, &Comparison::lacks_baseline)),
+                                   advised) +
+                                   " --update",
+                               "Run it with the code and the settings from before the change. Then check "
+                               "again without --repeat."}
+            : report::NextStep{"Decide", command_of(options, advised)});
   if (looks_worse && options.against.empty())
-    text += report::next_step("Accept", command_of(options, to_accept) + " --update", style);
-  return text;
+    steps.push_back({"Accept", command_of(options, to_accept) + " --update"});
+  else if (has_improved && options.against.empty())
+    steps.push_back({"Lock in", command_of(options, to_accept) + " --update",
+                     "Commit the new baseline. Until then, losing this improvement would pass."});
+  for (const Comparison& work : all)
+    if (work.lacks_baseline()) steps.push_back({"Add", command_to_add(work, options)});
+  return steps;
 }
 
 }  // namespace hearsay::cli

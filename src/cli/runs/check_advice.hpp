@@ -32,9 +32,10 @@ std::string command_of(const CheckOptions& options, std::uint64_t runs = 0);
 /// The command that shows a run of the scenario, without its seed.
 std::string command_to_show(const questions::Comparison& work, const CheckOptions& options);
 
-/// Returns the command that decides an inconclusive check, and the one that accepts a worse result. The new
+/// Returns the commands that repeat the check, decide it, accept its changes, and add new scenarios. The new
 /// baseline must have each seed that failed, or that failure would be new again.
-std::string steps_to_settle(const std::vector<questions::Comparison>& all, const report::Checks& checks,
-                            const report::Conclusion& conclusion, const CheckOptions& options);
+std::vector<report::NextStep> next_steps(const std::vector<questions::Comparison>& all,
+                                         const report::Checks& checks, const report::Conclusion& conclusion,
+                                         const CheckOptions& options);
 
 }  // namespace hearsay::cli

@@ -143,6 +143,8 @@ inline const measure::Flaw kStaysOutside = {"stays-outside",
 inline const measure::Flaw kNotSynced = {
     "not-synced", "a node should sync a file, and its directory, before it relies on it"};
 inline const measure::Flaw kEndlessExchange = {"endless-exchange", "a node should not answer each answer"};
+inline const measure::Flaw kTrafficStorm = {"traffic-storm",
+                                            "a node should not multiply the messages that it gets"};
 inline const measure::Flaw kWallClock = {"wall-clock", "a node should measure silence by a monotonic clock"};
 inline const measure::Flaw kKeepsUnsynced = {"keeps-unsynced",
                                              "a node should keep its data in its data directory"};

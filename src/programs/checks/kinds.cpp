@@ -122,6 +122,13 @@ std::vector<const Figure*> figures_that_are(Figure::Zero zero, const scenario::S
   return all;
 }
 
+const measure::Finding* storm_in(const measure::Outcome& outcome) {
+  if (!outcome.programs || !outcome.programs->cut_short) return nullptr;
+  for (const measure::Finding& each : outcome.programs->findings)
+    if (each.flaw.kind == kTrafficStorm.kind) return &each;
+  return nullptr;
+}
+
 std::uint64_t losses_in(const measure::Programs& found) {
   std::uint64_t count = 0;
   for (const Figure* figure : figures()) count += figure->is_loss ? found.count_of(figure->name) : 0;

@@ -44,6 +44,9 @@ std::string_view why_not(const Figure& figure, const scenario::Scenario& scenari
 /// The figures of a scenario that must be 0 in this case.
 std::vector<const Figure*> figures_that_are(Figure::Zero zero, const scenario::Scenario& scenario);
 
+/// Returns the warning of a run that has ended at its traffic limit, or null.
+const measure::Finding* storm_in(const measure::Outcome& outcome);
+
 /// How many findings tell of a version that did not arrive.
 std::uint64_t losses_in(const measure::Programs& found);
 

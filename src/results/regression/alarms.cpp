@@ -6,6 +6,7 @@
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
+#include "results/regression/amounts.hpp"
 #include "results/verdict/demand.hpp"
 
 namespace hearsay::regression {
@@ -103,6 +104,23 @@ class Alarms {
     }
   }
 
+  /// A run that was ended has measured nothing else. The messages of the busiest runs show the size of the
+  /// storm.
+  void add_storm() {
+    for (Metric& metric : all_) {
+      if (metric.kind == Kind::signature && metric.subject == checks::kTrafficStorm.kind) {
+        metric.alarm = Reason::storm;
+      } else if (metric.kind == Kind::messages) {
+        metric.alarm = Reason::storm;
+        metric.before = std::ranges::max(metric.old_runs);
+        metric.now = std::ranges::max(metric.new_runs);
+      } else if (metric.alarm != Reason::new_bug) {
+        metric.alarm.reset();
+        metric.gap = Reason::ended_by_storm;
+      }
+    }
+  }
+
   /// A crash may have caused the detection that the baseline measured, so its fix may end that metric.
   void add_vanished_metrics() {
     const auto crashes = before_.named.find(std::string(checks::kCrashes));
@@ -160,6 +178,27 @@ void add_alarms(const Samples& before, const Samples& samples, const NewRuns& no
   alarms.add_failures();
   alarms.note_waivers();
   if (terms.asks_the_same) alarms.add_vanished_metrics();
+  if (checks::storm_in(now.outcome) != nullptr) alarms.add_storm();
+}
+
+std::optional<scenario::TrafficLimit> traffic_limit(const Samples& before,
+                                                    const scenario::Scenario& scenario) {
+  constexpr double kTimesOfStorm = 30;
+  const auto busiest = std::ranges::max_element(before.sent);
+  if (busiest == before.sent.end() || *busiest == 0 ||
+      !had_none_of(*checks::figure_named(checks::kCrashes), before))
+    return {};
+  // Without a measured length, that of the load gives a limit that is at least as wide.
+  Duration length =
+      std::max({scenario.run.length,
+                static_cast<Duration>(scenario.publish.versions) * scenario.publish.interval, kSecond});
+  if (const auto times = before.named.find(std::string(checks::figure_named("packets_since_fault")->per));
+      times != before.named.end())
+    if (const std::uint64_t time = times->second[static_cast<std::size_t>(busiest - before.sent.begin())];
+        time != kNotJudged)
+      length = std::max(length, static_cast<Duration>(time));
+  return scenario::TrafficLimit{
+      static_cast<std::uint64_t>(kTimesOfStorm * at_least_small(static_cast<double>(*busiest))), length};
 }
 
 bool held(const Samples& samples, const Expectation& expectation) {

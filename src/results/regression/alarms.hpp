@@ -14,6 +14,11 @@ namespace hearsay::regression {
 void add_alarms(const Samples& before, const Samples& samples, const NewRuns& now, const Terms& terms,
                 std::vector<Metric>& all);
 
+/// Returns the traffic at which a new run under the same load is a storm. Old runs that crashed or were
+/// silent give none.
+std::optional<scenario::TrafficLimit> traffic_limit(const Samples& before,
+                                                    const scenario::Scenario& scenario);
+
 /// Whether an expectation held. It returns false if the samples do not tell.
 bool held(const Samples& samples, const scenario::Expectation& expectation);
 

@@ -41,6 +41,7 @@ enum class Reason : std::uint8_t {
   crashes,             ///< A crash changes all times and all traffic.
   other_load,          ///< The nodes, the writes, the length of the load or the faults on nodes differ.
   counted_as_packets,  ///< Servers send as long as a run lasts, so other metrics have their traffic.
+  ended_by_storm,
 
   // Undecided.
   needs_runs,
@@ -52,6 +53,7 @@ enum class Reason : std::uint8_t {
 
   // Worse without statistics.
   new_bug,
+  storm,
   new_expectation,
   no_longer_measured,
 };
@@ -106,6 +108,12 @@ struct Change {
   bool is_worse() const { return status == Status::worse; }
   bool is_undecided() const { return status == Status::undecided; }
   bool has_values() const { return !std::isnan(before) && !std::isnan(now); }
+  /// No new run has this failure, and it was frequent enough that more runs can show its fix.
+  bool may_be_fixed() const {
+    constexpr double kLeastFailingRuns = 7.5;
+    return kind == Kind::signature && status == Status::same && now == 0 && runs_now < runs_before &&
+           before * static_cast<double>(runs_before) > kLeastFailingRuns;
+  }
   bool wants_more_runs() const {
     return evidence.loss > Strength::none || (is_undecided() && evidence.runs_to_decide > 0);
   }

@@ -79,6 +79,18 @@ bool asks_the_same(Keys before, Keys now) {
   return before == now;
 }
 
+bool has_same_load(Keys before, Keys now) {
+  if (!asks_the_same(before, now)) return false;
+  const auto is_other = [](const auto& key) {
+    constexpr std::array kParts = {"publish.",   "clients.",       "network.",
+                                   "run.length", "nodes.workload", "nodes.topology"};
+    return std::ranges::none_of(kParts, [&](const char* part) { return key.first.starts_with(part); });
+  };
+  std::erase_if(before, is_other);
+  std::erase_if(now, is_other);
+  return before == now;
+}
+
 bool has_expectation(const Keys& keys, const std::string& text) {
   constexpr std::string_view kThat = ".that";
   const auto is_same = [&](const auto& key) {

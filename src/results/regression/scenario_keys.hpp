@@ -24,6 +24,9 @@ bool kills_nodes(const Keys& keys);
 /// Whether the faults and the requests of two scenarios are the same. The program itself may differ.
 bool asks_the_same(Keys before, Keys now);
 
+/// Whether the clients, the network and the length of the runs are the same, too.
+bool has_same_load(Keys before, Keys now);
+
 /// `text` is what `text_of` returns.
 bool has_expectation(const Keys& keys, const std::string& text);
 

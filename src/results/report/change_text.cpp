@@ -93,6 +93,10 @@ std::pair<std::string_view, std::string_view> words_of_reason(Reason reason) {
       return {"slower_start", "nodes take longer to start"};
     case Reason::same_program:
       return {"same_program", "the failing node runs the same program on both sides"};
+    case Reason::ended_by_storm:
+      return {"ended_by_storm", "a traffic storm has ended the runs"};
+    case Reason::storm:
+      return {"storm", "a run has sent 30 times as much as the baseline's busiest run"};
     case Reason::no_evidence:
       break;
   }
@@ -110,12 +114,12 @@ std::string name(const Change& change) {
   return change.subject;
 }
 
-std::string plain_name(const Change& change) {
+std::string plain_name(const Change& change, bool has_key) {
   if (change.kind == MetricKind::signature || change.kind == MetricKind::bound) return name(change);
   constexpr std::array kStatistics = {"", ", p90 of the runs", ", worst run"};
   const checks::Figure* const figure = checks::figure_named(change.subject);
   return plain_subject(change.subject) +
-         (figure == nullptr || figure->counts_findings() ? "" : " (" + change.subject + ')') +
+         (!has_key || figure == nullptr || figure->counts_findings() ? "" : " (" + change.subject + ')') +
          kStatistics.at(static_cast<std::size_t>(change.statistic));
 }
 
@@ -178,14 +182,31 @@ const Change* most_telling(const std::vector<Change>& changes) {
   return most != changes.end() && most->status >= Status::undecided ? &*most : nullptr;
 }
 
+bool is_restated(const Change& change, const std::vector<Change>& all) {
+  const checks::Figure* const figure = change.figure;
+  if (figure == nullptr || change.kind == MetricKind::signature ||
+      (change.kind == MetricKind::bound && change.subject != figure->expectation()))
+    return false;
+  return std::ranges::any_of(all, [&](const Change& other) {
+    // A fixed signature has no finding that could name its check.
+    const bool is_fix =
+        change.status == Status::better && other.kind == MetricKind::signature && figure->counts_findings();
+    return (other.figure == figure || is_fix) && other.kind > change.kind &&
+           (other.status == change.status || (change.is_undecided() && other.is_worse()));
+  });
+}
+
 std::vector<std::string> sentences_on(Status status, const std::vector<Change>& changes) {
   std::map<std::string, std::vector<std::string>> by_reason;
   for (const Change& each : changes)
-    if (each.status == status && each.reason != Reason::counted_as_packets)
+    if (each.status == status && each.reason != Reason::counted_as_packets && !is_restated(each, changes))
       by_reason[explanation_of(each)].push_back(status == Status::excused ? change_text(each)
                                                 : each.kind == MetricKind::signature
                                                     ? name(each)
                                                     : plain_subject(each.subject));
+  if (const auto of_storm = by_reason.find(std::string(words_of_reason(Reason::ended_by_storm).second));
+      of_storm != by_reason.end())
+    of_storm->second = {"all other metrics"};
   std::vector<std::string> all;
   all.reserve(by_reason.size());
   for (const auto& [why, metrics] : by_reason)

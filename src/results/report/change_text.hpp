@@ -14,7 +14,7 @@ namespace hearsay::report {
 std::string name(const regression::Change& change);
 
 /// Returns the name that people see: "failure detection time (detection)".
-std::string plain_name(const regression::Change& change);
+std::string plain_name(const regression::Change& change, bool has_key = true);
 
 /// Returns "99.8%", "200ms", "never" or "-" for `before` or `now` of a change.
 std::string shown_value(const regression::Change& change, double value);
@@ -39,6 +39,10 @@ std::string worst_runs(const regression::Change& change);
 
 /// Returns the change whose worst run says most. It is null if nothing is worse or undecided.
 const regression::Change* most_telling(const std::vector<regression::Change>& changes);
+
+/// Whether another change says the same, and more exactly. A signature does so for the count of its check,
+/// and each of them for the expectation that this count is 0.
+bool is_restated(const regression::Change& change, const std::vector<regression::Change>& all);
 
 /// Returns one sentence for each reason why metrics are `status`. It names these metrics.
 std::vector<std::string> sentences_on(regression::Status status,

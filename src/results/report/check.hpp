@@ -24,12 +24,22 @@ struct Check {
   std::uint64_t advised_runs = 0;         ///< So many would decide it. 0: there is no such advice.
   bool needs_larger_baseline = false;
   double visible_share = 0;  ///< See regression::visible_share.
+  std::vector<std::string> warnings = {};
+};
+
+/// A command that the reader may run next.
+struct NextStep {
+  std::string label;
+  std::string command;
+  std::string remark = {};
 };
 
 /// The results of all scenarios of a command.
 struct Checks {
   std::vector<Check> all;
   std::vector<Missing> missing = {};  ///< scenarios that could not be measured, or were not reached
+  bool is_update = false;             ///< The runs are a new baseline, which accepts all changes.
+  std::vector<NextStep> steps = {};
 };
 
 Conclusion conclude(const Checks& checks);
@@ -40,8 +50,10 @@ std::vector<std::string> failing_expectations(const verdict::Judgement& judgemen
 /// Returns "1 of 3 scenarios regressed".
 std::string counts_in_words(const Checks& checks);
 
-/// One line for each scenario, with its changed metrics. Then come the notes, and the commands that show what
-/// got worse.
+/// Returns the notes on one scenario.
+Notes notes_of(const Check& check, bool is_update);
+
+/// One table of all changes, then the notes and the next steps.
 std::string to_text(const Checks& checks, const WriteContext& context);
 
 /// The same in Markdown, with the verdict first, for the summary of a CI job.

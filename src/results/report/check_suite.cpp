@@ -9,10 +9,11 @@ namespace {
 
 using End = TestCase::End;
 
-TestCase subject_case(const Check& check, const regression::Change& change) {
+TestCase subject_case(const Check& check, const regression::Change& change, bool is_accepted) {
   TestCase shown = {.name = name(change) + " no worse", .where = {.file = check.result.scenario.file}};
-  shown.details = change_text(change) + '\n';
-  if (!change.is_worse()) return shown;
+  shown.details =
+      fmt::format("{}\n{}: {}\n", change_text(change), to_string(change.status), explanation_of(change));
+  if (!change.is_worse() || is_accepted) return shown;
   shown.end = End::fail;
   shown.type = "fail";
   shown.message = change_text(change);
@@ -33,7 +34,8 @@ std::vector<TestSuite> test_suites(const Checks& checks) {
     TestSuite suite = test_suite(result);
     suite.properties.emplace_back("against", printable(check.against));
     for (const regression::Change& change : check.changes)
-      if (change.has_values() || change.is_worse()) suite.cases.push_back(subject_case(check, change));
+      if (change.has_values() || change.is_worse())
+        suite.cases.push_back(subject_case(check, change, checks.is_update));
     suites.push_back(std::move(suite));
   }
   for (const Missing& missing : checks.missing) suites.push_back(test_suite(missing));

@@ -1,24 +1,15 @@
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
-#include <cmath>
-#include <tuple>
-#include <utility>
+#include <set>
 
-#include "base/rounded.hpp"
 #include "base/shown.hpp"
 #include "base/unicode.hpp"
-#include "base/units.hpp"
-#include "programs/checks/kinds.hpp"
-#include "results/regression/samples.hpp"
-#include "results/report/check.hpp"
+#include "results/report/change_table.hpp"
 #include "results/report/comparison_cells.hpp"
 #include "results/report/layout.hpp"
 #include "results/report/markdown.hpp"
 #include "results/report/notes_text.hpp"
-#include "results/report/table.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -30,117 +21,88 @@ constexpr std::string_view kLegend =
     "A change is a regression if it is statistically significant (one false alarm in 10,000 commands), and "
     "larger than allowed. A gain in commits or latency justifies up to three times the traffic.";
 
-/// How much worse it may get. Only a row that is worse, or may be, shows that.
-std::string allowance_of(const Change& change) {
-  using regression::Kind;
-  if (change.status < regression::Status::undecided || change.kind == Kind::signature || !change.has_values())
-    return "";
-  if (change.kind == Kind::rate || change.kind == Kind::bound)
-    return fmt::format("-{:g} pt", 100 * regression::kShareThatMatters);
-  return fmt::format("{:+.0f}%", 100 * ((change.kind == Kind::messages ? regression::kMessagesThatMatter
-                                                                       : regression::kLatencyThatMatters) -
-                                        1));
-}
-
-std::string remark_on(const Change& change, const TextStyle& style) {
-  const std::string_view word = change.status == regression::Status::same ? "" : to_string(change.status);
-  return change.status < regression::Status::undecided
-             ? std::string(word)
-             : coloured(change.is_worse() ? Verdict::fail : Verdict::inconclusive, word, style);
-}
-
-std::vector<Change> shown_changes(const Check& check, const TextStyle& style) {
-  std::vector<Change> all = check.changes;
-  std::erase_if(all, [&](const Change& each) {
-    return !style.has_details && (each.status == regression::Status::same || !each.has_values() ||
-                                  each.reason == regression::Reason::counted_as_packets);
-  });
-  return all;
-}
-
-Table table_of(const std::vector<Change>& changes, const TextStyle& style) {
-  Table table({{"", Align::left},
-               {"baseline", Align::right},
-               {"now", Align::right},
-               {"change", Align::right, 1},
-               {"allowed", Align::right, 2},
-               {"", Align::left}});
-  for (const Change& change : changes)
-    table.add({printable(plain_name(change)), shown_value(change, change.before),
-               shown_value(change, change.now), size_of(change), allowance_of(change),
-               remark_on(change, style)});
-  return table;
-}
-
-/// The tables of many scenarios would not fit on a screen. The notes have each worse metric, with both
-/// values.
-bool is_brief(const Checks& checks, const TextStyle& style) {
-  constexpr std::size_t kMostTables = 4;
-  return checks.all.size() > kMostTables && !style.has_details;
-}
-
-/// The rules have decided something if a metric looks worse, but not significantly.
 std::string legend_of(const Checks& checks, const TextStyle& style) {
-  const auto is_in_doubt = [](const Check& check) {
-    return check.verdict == Verdict::inconclusive &&
-           std::ranges::any_of(check.changes, &Change::is_undecided);
-  };
-  if (is_brief(checks, style) || (!style.has_details && std::ranges::none_of(checks.all, is_in_doubt)))
-    return "";
+  if (!style.has_details) return "";
   const bool has_servers = std::ranges::any_of(
       checks.all, [](const Check& check) { return scenario::never_rests(check.result.scenario); });
   return '\n' + wrapped(kLegend, 0, style.width) + '\n' + (has_servers ? legend_of_servers() : "");
 }
 
-std::vector<std::string> remarks_on_table(const Check& check, const TextStyle& style) {
-  std::vector<std::string> all;
-  all.reserve(check.told.size());
-  for (const std::string& line : check.told) all.push_back(printable(line));
-  for (const measure::Evidence& fault : check.result.outcome.faults)
-    if (const std::string note = note_on_requests(fault, check.result.scenario); !note.empty())
-      all.push_back(printable(note));
-  const measure::Summary summary = measure::summarize(check.result.outcome);
-  if (summary.never_entered > 0)
-    all.push_back(fmt::format("{} of {} versions reached no node", summary.never_entered, summary.published));
-  if (!check.result.outcome.programs &&
-      std::ranges::any_of(shown_changes(check, style), [](const Change& each) {
-        return each.kind == regression::Kind::latency && each.runs_before > each.runs_now;
-      }))
-    all.emplace_back(
-        "the baseline's latency percentiles come from all of its runs; the verdict compares the same seeds");
-
-  return all;
-}
-
-/// Returns the remarks that each of many scenarios has. They are shown once.
-std::vector<std::string> common_remarks(const Checks& checks, const TextStyle& style) {
-  if (!is_brief(checks, style)) return {};
-  std::vector<std::string> all = remarks_on_table(checks.all.front(), style);
-  for (const Check& check : checks.all)
-    std::erase_if(all, [own = remarks_on_table(check, style)](const std::string& each) {
-      return std::ranges::count(own, each) == 0;
-    });
-  return all;
-}
-
-std::string headline_of(const Check& check) {
-  return fmt::format("{}: {} in {}", printable(check.result.scenario.name),
-                     verdict::word_for(check.verdict, "no regression", "a regression", "inconclusive"),
-                     shown_count(check.result.outcome.runs, "run"));
-}
-
-std::string_view mark_of(const Check& check) { return verdict::word_for(check.verdict, "✓", "✗", "?"); }
-
-std::string list_of_scenarios(const Checks& checks) {
-  const std::vector<std::string> common = common_remarks(checks, {});
-  std::string text = "\n### Scenarios\n\n";
-  for (const std::string& note : common) text += markdown_text(note) + "\n\n";
+/// Returns what a reader must know beside the table, such as the keys that have changed.
+Notes remarks_on(const Checks& checks) {
+  std::vector<NotedPart> parts;
   for (const Check& check : checks.all) {
-    text += fmt::format("- {} {}\n", mark_of(check), markdown_text(headline_of(check)));
-    for (const std::string& note : remarks_on_table(check, {}))
-      if (std::ranges::count(common, note) == 0) text += "  - " + markdown_text(note) + '\n';
+    Notes& all = parts.emplace_back(NotedPart{check.result.scenario.name, {}}).notes;
+    for (const std::string& line : check.told) all.push_back({.text = line});
+    for (const measure::Evidence& fault : check.result.outcome.faults)
+      if (const std::string note = note_on_requests(fault, check.result.scenario); !note.empty())
+        all.push_back({.text = note});
+    if (const measure::Summary summary = measure::summarize(check.result.outcome); summary.never_entered > 0)
+      all.push_back(
+          {.text = fmt::format("{} of {} versions reached no node", summary.never_entered, summary.published),
+           .topic = "never entered"});
+    const auto is_of_more_runs = [](const Change& each) {
+      return each.status != regression::Status::same && each.kind == regression::Kind::latency &&
+             each.runs_before > each.runs_now;
+    };
+    if (!check.result.outcome.programs && std::ranges::any_of(check.changes, is_of_more_runs))
+      all.push_back({.text = "the baseline's latency percentiles come from all of its runs; the verdict "
+                             "compares the same seeds"});
   }
-  return text;
+  return merge_notes(parts);
+}
+
+/// Tells of the scenarios that pass without a row. It is empty if there is none.
+std::string sentence_on_unchanged(const Checks& checks) {
+  std::set<const Check*> shown;
+  for (const ChangeRow& row : change_rows(checks, false)) {
+    shown.insert(row.check);
+    for (const auto* more : {&row.others, &row.undecided}) shown.insert(more->begin(), more->end());
+  }
+  std::vector<const Check*> rest;
+  std::uint64_t runs = 0;
+  for (const Check& check : checks.all)
+    if (check.verdict == Verdict::pass && !check.changes.empty() && !shown.contains(&check))
+      runs += rest.emplace_back(&check)->result.outcome.runs;
+  if (rest.empty()) return "";
+  return fmt::format("{}: no regression in {}",
+                     rest.size() == 1
+                         ? printable(rest.front()->result.scenario.name)
+                         : shown_count(rest.size(), shown.empty() ? "scenario" : "other scenario"),
+                     shown_count(runs, "run"));
+}
+
+/// The first row of the table gives the run to look at.
+std::vector<NextStep> steps_of(const Checks& checks, const std::vector<ChangeRow>& rows) {
+  std::vector<NextStep> steps = checks.steps;
+  if (!rows.empty() && rows.front().change->status >= regression::Status::undecided)
+    steps.insert(steps.begin(), {"Worst run", fmt::format("{} --seed {}", rows.front().check->show,
+                                                          rows.front().change->seeds.front())});
+  return steps;
+}
+
+Notes notes_beside_table(const Conclusion& conclusion) {
+  Notes notes = conclusion.notes;
+  std::erase_if(notes, [](const Note& note) { return note.is_in_table; });
+  return notes;
+}
+
+std::ptrdiff_t lines_in(const std::string& text) { return std::ranges::count(text, '\n'); }
+
+/// Shows as many of the first items as fit into so many lines, but at least one, and counts the rest.
+template <typename Item>
+std::string within_lines(std::vector<Item> items, std::ptrdiff_t lines, std::string_view noun,
+                         const auto& show) {
+  if (items.empty()) return "";
+  const std::size_t all = items.size();
+  if (std::ssize(items) > lines) items.erase(items.begin() + std::max<std::ptrdiff_t>(lines, 1), items.end());
+  for (;; items.pop_back()) {
+    std::string text = show(items);
+    if (items.size() < all)
+      text += fmt::format("     --details shows {}\n",
+                          shown_count(all - items.size(), fmt::format("more {}", noun)));
+    if (items.size() == 1 || lines_in(text) <= lines) return text;
+  }
 }
 
 }  // namespace
@@ -154,6 +116,13 @@ std::vector<std::string> failing_expectations(const verdict::Judgement& judgemen
 }
 
 std::string counts_in_words(const Checks& checks) {
+  if (checks.is_update) {
+    const bool is_written =
+        checks.missing.empty() && std::ranges::count(checks.all, Verdict::inconclusive, &Check::verdict) == 0;
+    return is_written
+               ? "The new baseline accepts the results of " + shown_count(checks.all.size(), "scenario")
+               : "The baseline was not written";
+  }
   std::string text =
       fmt::format("{} of {} regressed", std::ranges::count(checks.all, Verdict::fail, &Check::verdict),
                   shown_count(checks.all.size() + checks.missing.size(), "scenario"));
@@ -164,37 +133,48 @@ std::string counts_in_words(const Checks& checks) {
   return text;
 }
 
+/// The red result of a suite fits on a screen, with the heading and the verdict of the command.
 std::string to_text(const Checks& checks, const WriteContext& context) {
   const TextStyle& style = context.style;
-  const std::vector<std::string> common = common_remarks(checks, style);
-  std::string text;
-  for (const std::string& note : common) text += wrapped(note, 2, style.width) + '\n';
-  text += '\n';
-  for (const Check& check : checks.all) {
-    text += marked_line(check.verdict, mark_of(check), headline_of(check), style);
-    for (const std::string& note : remarks_on_table(check, style))
-      if (std::ranges::count(common, note) == 0) text += "     " + wrapped(note, 7, style.width) + '\n';
-    if (is_brief(checks, style)) continue;
-    if (const std::vector<Change> changes = shown_changes(check, style); !changes.empty())
-      text += table_of(changes, style).text("     ", style.width);
-  }
-  const Notes& notes = context.conclusion.notes;
-  return text + (notes.empty() ? "" : "\n") + text_of_notes(notes, style) + legend_of(checks, style) + '\n' +
-         steps_for_notes(notes, style);
+  const bool is_brief =
+      context.conclusion.verdict == Verdict::fail && checks.all.size() > 1 && !style.has_details;
+  const std::ptrdiff_t screen = is_brief ? 34 : PTRDIFF_MAX;
+  const std::vector<ChangeRow> rows = change_rows(checks, style.has_details);
+  std::string steps;
+  for (const NextStep& step : steps_of(checks, rows))
+    steps += next_step(step.label, step.command, style) +
+             (step.remark.empty() ? "" : remark_on_step(step.remark, style));
+  std::string text = within_lines(remarks_on(checks), screen / 7, "remark", [&](const Notes& remarks) {
+    std::string lines;
+    for (const Note& each : remarks) lines += wrapped(each.sentence(), 2, style.width) + '\n';
+    return lines;
+  });
+  std::string table =
+      within_lines(rows, screen / 2 - lines_in(text), "row", [&](const std::vector<ChangeRow>& some) {
+        return change_table(some, style, true).text("  ", style.width);
+      });
+  if (const std::string rest = sentence_on_unchanged(checks); !rest.empty())
+    table += marked_line(Verdict::pass, "✓", rest, style);
+  if (!table.empty()) text += '\n' + table;
+  text += within_lines(notes_beside_table(context.conclusion), screen - lines_in(text + steps), "note",
+                       [&](const Notes& some) { return '\n' + text_of_notes(some, style); });
+  text += legend_of(checks, style);
+  return text + (text.empty() ? "" : "\n") + steps;
 }
 
 std::string to_markdown(const Checks& checks, const WriteContext& context) {
   const TextStyle style = {.has_details = context.style.has_details};
-  std::string text = markdown_of(context.conclusion);
-  if (is_brief(checks, style)) return text + list_of_scenarios(checks);
-  for (const Check& check : checks.all) {
-    text += fmt::format("\n### {} {}\n", mark_of(check), markdown_text(headline_of(check)));
-    if (const std::vector<Change> changes = shown_changes(check, style); !changes.empty())
-      text += '\n' + table_of(changes, {}).markdown();
-    const std::vector<std::string> notes = remarks_on_table(check, style);
-    if (!notes.empty()) text += '\n';
-    for (const std::string& note : notes) text += "- " + markdown_text(note) + '\n';
-  }
+  const std::vector<ChangeRow> rows = change_rows(checks, style.has_details);
+  std::string text = markdown_of(Conclusion{context.conclusion.verdict, context.conclusion.counts});
+  if (!rows.empty()) text += '\n' + change_table(rows, style, false).markdown();
+  if (const std::string rest = sentence_on_unchanged(checks); !rest.empty())
+    text += "\n✓ " + markdown_text(rest) + ".\n";
+  for (const Note& remark : remarks_on(checks)) text += '\n' + markdown_text(remark.sentence()) + '\n';
+  text += markdown_of_notes(notes_beside_table(context.conclusion));
+  for (const NextStep& step : steps_of(checks, rows))
+    text += fmt::format("\n**{}**{}\n{}", step.label,
+                        step.remark.empty() ? "" : ". " + markdown_text(step.remark),
+                        markdown_code(step.command));
   return text + legend_of(checks, style);
 }
 

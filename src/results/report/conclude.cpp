@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <fmt/ranges.h>
 #include <algorithm>
 #include <cmath>
 
 #include "programs/checks/after_load.hpp"
 #include "programs/checks/kinds.hpp"
+#include "results/report/change_notes.hpp"
 #include "results/report/check.hpp"
 #include "results/report/comparison.hpp"
 #include "results/report/comparison_cells.hpp"
@@ -48,41 +48,6 @@ class Concluding {
   bool has_bug_ = false;
 };
 
-/// Returns the notes of a result that is compared with another one. An undecided expectation stops no
-/// comparison, so it is only a gap.
-Notes notes_of_compared(const Result& result) {
-  Notes notes = notes_of(result);
-  for (Note& note : notes)
-    if (note.has_case && note.level == Level::inconclusive) note.level = Level::not_checked;
-  return notes;
-}
-
-/// Tells what is excused or not compared. One more note has all that is worse, or else all that may be.
-/// `show` runs a seed.
-void add_changes(const std::vector<regression::Change>& changes, std::string_view other,
-                 const std::string& show, Notes& notes) {
-  for (std::string& text : sentences_on(regression::Status::excused, changes))
-    notes.push_back({Level::warning, std::move(text)});
-  for (std::string& text : sentences_on(regression::Status::not_compared, changes))
-    notes.push_back({Level::not_checked, std::move(text)});
-  const regression::Change* const worst = most_telling(changes);
-  if (worst == nullptr) return;
-  std::vector<std::string> texts = {change_text(*worst)};
-  for (const regression::Change& change : changes)
-    if (change.subject != worst->subject && (worst->is_worse() ? change.is_worse() : change.is_undecided()))
-      texts.push_back(change_text(change));
-  constexpr std::size_t kMostNamed = 3;  // One cause often moves all metrics of traffic.
-  if (const std::size_t all = texts.size(); all > kMostNamed + 1) {
-    texts.resize(kMostNamed);
-    texts.push_back(fmt::format("and {} more metrics, which --details shows", all - kMostNamed));
-  }
-  notes.push_back({.level = worst->is_worse() ? Level::failure : Level::inconclusive,
-                   .text = fmt::format("it {} worse than {}: {}. {}", worst->is_worse() ? "is" : "may be",
-                                       other, fmt::join(texts, "; "), worst_runs(*worst)),
-                   .command = show.empty() ? "" : fmt::format("{} --seed {}", show, worst->seeds.front()),
-                   .has_case = worst->is_worse()});
-}
-
 /// Says how much a pass could see.
 void add_reach_of_pass(double visible_share, Conclusion& conclusion) {
   if (conclusion.verdict == Verdict::pass && visible_share > 0)
@@ -90,21 +55,6 @@ void add_reach_of_pass(double visible_share, Conclusion& conclusion) {
         {Level::not_checked,
          fmt::format("a pass can miss a change that makes under {}% of the runs clearly worse",
                      std::ceil(100 * visible_share))});
-}
-
-/// Only a change fails a check, so an expectation that fails is a warning.
-Notes notes_of_check(const Check& check) {
-  Notes notes;
-  add_changes(check.changes, "before", check.show, notes);
-  for (const std::string& reason : check.reasons) notes.push_back({Level::inconclusive, reason});
-  for (Note& note : notes_of_compared(check.result)) {
-    if (note.has_case && note.level == Level::not_checked && !note.topic.empty())
-      note.text += ". Use `hearsay run` to decide that; check only compares";
-    if (std::exchange(note.has_case, false) && note.level == Level::failure) note.level = Level::warning;
-    if (note.level != Level::inconclusive) notes.push_back(std::move(note));  // The check has these reasons.
-  }
-  for (const std::string& gap : check.gaps) notes.push_back({Level::not_checked, gap});
-  return notes;
 }
 
 /// A gate watches servers for longer, but a store may have been filled without one.
@@ -157,7 +107,7 @@ Conclusion conclude(const Results& results) {
 Conclusion conclude(const Checks& checks) {
   Concluding all;
   for (const Check& check : checks.all)
-    all.add(check.result.scenario.name, check.result, check.verdict, notes_of_check(check));
+    all.add(check.result.scenario.name, check.result, check.verdict, notes_of(check, checks.is_update));
   Conclusion conclusion = all.finish(checks.missing, counts_in_words(checks));
   if (!checks.all.empty())
     add_reach_of_pass(std::ranges::max_element(checks.all, {}, &Check::visible_share)->visible_share,

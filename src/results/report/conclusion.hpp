@@ -26,6 +26,9 @@ struct Note {
   /// It is the result of an expectation, a compared metric or a test, which has its own line and test case.
   bool has_case = false;
   std::set<std::size_t> parts = {};  ///< The indices of its scenarios or rows. Empty: the whole command.
+  std::vector<std::string> metrics =
+      {};                    ///< A comparison knows its expectation and its signatures by these subjects.
+  bool is_in_table = false;  ///< The table of changes says the same.
 
   /// Returns "subject: text".
   std::string sentence() const;

@@ -79,6 +79,13 @@ void add_cases(pugi::xml_node node, const TestSuite& suite) {
   }
 }
 
+/// GitLab reads nothing outside of test cases.
+void add_notes(const Notes& notes, TestCase& first) {
+  for (const Note& note : notes)
+    if (!note.has_case && first.details.find(note.text) == std::string::npos)
+      first.details += fmt::format("{} {}\n", mark_of(note.level), note.sentence());
+}
+
 void add_suite(pugi::xml_node root, const TestSuite& suite) {
   pugi::xml_node node = root.append_child("testsuite");
   set(node, "name", suite.name);
@@ -104,7 +111,9 @@ std::string junit_xml(std::vector<TestSuite> suites, const Conclusion& conclusio
   set(root, "name", "hearsay");
   Names names;
   for (std::size_t part = 0; TestSuite & suite : suites) {
-    suite.out.insert(0, text_of_notes(conclusion.notes_on(part++), {}));
+    const Notes notes = conclusion.notes_on(part++);
+    suite.out.insert(0, text_of_notes(notes, {}));
+    if (!suite.cases.empty()) add_notes(notes, suite.cases.front());
     suite.name = names.unlike(suite.name);
     add_suite(root, suite);
   }

@@ -71,12 +71,15 @@ void Masking::mask(Missing& missing) const {
 void Masking::mask(Results& results) const { mask_all(results.results, results.missing); }
 
 void Masking::mask(Check& check) const {
-  mask_all(check.result, check.changes, check.told, check.reasons, check.gaps);
+  mask_all(check.result, check.changes, check.told, check.reasons, check.gaps, check.warnings);
   mask_command(check.against);
   mask_command(check.show);
 }
 
-void Masking::mask(Checks& checks) const { mask_all(checks.all, checks.missing); }
+void Masking::mask(Checks& checks) const {
+  mask_all(checks.all, checks.missing);
+  for (NextStep& step : checks.steps) mask_command(step.command);
+}
 
 void Masking::mask(Row& row) const {
   mask(row.result);

@@ -41,10 +41,14 @@ std::string text_of_end(const Conclusion& conclusion, std::optional<Duration> sp
 std::string markdown_of(const Conclusion& conclusion) {
   std::string text =
       conclusion.verdict ? fmt::format("**verdict: {}**. ", verdict::to_string(*conclusion.verdict)) : "";
-  text += markdown_text(conclusion.counts) + ".\n";
+  return text + markdown_text(conclusion.counts) + ".\n" + markdown_of_notes(conclusion.notes);
+}
+
+std::string markdown_of_notes(const Notes& notes) {
+  std::string text;
   bool is_in_list = false;
   bool has_gaps = false;
-  for (const Note& note : conclusion.notes) {
+  for (const Note& note : notes) {
     const bool is_gap = note.level == Note::Level::not_checked;
     text += is_gap && !std::exchange(has_gaps, true) ? "\nNot checked:\n\n" : is_in_list ? "" : "\n";
     text += fmt::format("- {}{}\n", is_gap ? "" : std::string(mark_of(note.level)) + ' ',

@@ -24,6 +24,8 @@ std::string text_of_end(const Conclusion& conclusion, std::optional<Duration> sp
 /// Returns the verdict, the counts and the notes, each with its command.
 std::string markdown_of(const Conclusion& conclusion);
 
+std::string markdown_of_notes(const Notes& notes);
+
 /// Returns a list for a plain page. It is empty if there is no note.
 std::string html_of(const Notes& notes);
 

@@ -10,6 +10,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
+#include "results/regression/samples.hpp"
 #include "results/report/report.hpp"
 #include "results/report/result_tables.hpp"
 #include "results/verdict/caveats.hpp"
@@ -21,12 +22,12 @@ namespace {
 using Level = Note::Level;
 
 /// Different bugs may break the same expectation, and their notes must not merge.
-std::string signatures_of(const scenario::Figure* figure, const measure::Outcome& outcome) {
+std::vector<std::string> signatures_of(const scenario::Figure* figure, const measure::Outcome& outcome) {
   std::set<std::string> all;
   if (figure != nullptr && outcome.programs)
     for (const measure::Finding& each : outcome.programs->findings_of(figure->name))
       all.insert(checks::signature_of(each));
-  return fmt::format("{}", fmt::join(all, "\n"));
+  return {all.begin(), all.end()};
 }
 
 Notes notes_of_expectations(const Result& result) {
@@ -38,14 +39,18 @@ Notes notes_of_expectations(const Result& result) {
     if (judged.is_waived) skipped.emplace_back(figure != nullptr ? figure->name : judged.that);
     if (judged.verdict == verdict::Verdict::pass) continue;
     const bool fails = judged.verdict == verdict::Verdict::fail;
+    std::vector<std::string> metrics =
+        fails ? signatures_of(figure, result.outcome) : std::vector<std::string>();
+    if (fails) metrics.push_back(regression::text_of(judged.that, judged.during));
     all.push_back({.level = judged.severity == scenario::Severity::warn ? Level::warning
                             : fails                                     ? Level::failure
                                                                         : Level::inconclusive,
                    .text = fmt::format("{} {}: {}", in_full(judged), fails ? "does not hold" : "is undecided",
                                        judged.why),
-                   .topic = in_full(judged) + (fails ? signatures_of(figure, result.outcome) : "?"),
+                   .topic = in_full(judged) + (fails ? fmt::format("{}", fmt::join(metrics, "\n")) : "?"),
                    .gravity = figure != nullptr ? figure->gravity : 0,
-                   .has_case = true});
+                   .has_case = true,
+                   .metrics = metrics});
   }
   if (!skipped.empty())
     all.push_back({.level = Level::not_checked,
@@ -64,7 +69,10 @@ void add_notes_of_programs(const measure::Outcome& outcome, Notes& all) {
     if (!kinds.insert(warning.flaw.kind).second) continue;
     const std::string seed =
         outcome.runs > 1 ? fmt::format("with seed {}: ", outcome.seed + warning.run) : "";
-    all.push_back({.level = Level::warning, .text = seed + warning.text, .topic = warning.flaw.kind});
+    all.push_back({.level = Level::warning,
+                   .text = seed + warning.text,
+                   .topic = warning.flaw.kind,
+                   .metrics = {checks::signature_of(warning)}});
   }
   for (const auto& [bound, why] : outcome.programs->bounds)
     if (!why.empty()) all.push_back({Level::not_checked, fmt::format("not checked: {}: {}", bound, why)});

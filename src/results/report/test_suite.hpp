@@ -55,7 +55,7 @@ std::vector<TestSuite> test_suites(const Checks& checks);
 
 /// JUnit XML by the schema of Jenkins (junit-10.xsd); GitLab reads a part of it. CI systems identify a case
 /// by the names of suite and case. So the second case of the same name gets " (2)". The output of each suite
-/// begins with its notes.
+/// begins with its notes, and its first case has those that have no case of their own.
 std::string junit_xml(std::vector<TestSuite> suites, const Conclusion& conclusion);
 
 /// Workflow commands for GitHub Actions, one line for each case that did not pass and was not skipped. GitHub

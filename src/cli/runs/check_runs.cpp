@@ -1,0 +1,112 @@
+#include "cli/runs/check_runs.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "base/text.hpp"
+#include "cli/exit_code.hpp"
+#include "cli/output/annotate.hpp"
+#include "results/report/notes_text.hpp"
+#include "runner/interrupt.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using questions::Comparison;
+
+/// Complains of an exception that a scenario ended with.
+Failure complained(const Comparison& work, const std::exception_ptr& thrown) {
+  try {
+    std::rethrow_exception(thrown);
+  } catch (...) {
+    Failure failed = failure();
+    complain(fmt::format("{}: {}\n", work.scenario.file, failed.why));
+    return failed;
+  }
+}
+
+/// Returns the exit code of an error that the scenario ended with.
+int add_to_report(const Comparison& work, questions::Checked checked, const CheckOptions& options,
+                  report::Checks& checks) {
+  const std::string command = command_of(options) + (options.update ? " --update" : "");
+  if (checked.check) {
+    checked.check->result.command = command;
+    checked.check->show = command_to_show(work, options);
+    checks.all.push_back(*std::move(checked.check));
+    return kPass;
+  }
+  const Failure failed = checked.thrown ? complained(work, checked.thrown)
+                                        : Failure{kPass, !options.update && work.lacks_baseline()
+                                                             ? why_not_in_baseline(work, options)
+                                                             : ""};
+  checks.missing.push_back({work.scenario, command, failed.why});
+  return failed.exit_code;
+}
+
+void say_checks(const report::Checks& checks, const report::Conclusion& conclusion, const Outputs& outputs) {
+  outputs.say(annotations_of(checks, conclusion));
+  outputs.say(report::to_text(checks, {conclusion, outputs.style()}));
+}
+
+}  // namespace
+
+std::string why_not_in_baseline(const Comparison& work, const CheckOptions& options) {
+  return fmt::format("{} has no scenario called {}; --update adds it", options.baseline,
+                     quote(work.scenario.name));
+}
+
+int run_check(const std::vector<Comparison>& all, const CheckOptions& options) {
+  const runner::Stopwatch stopwatch;
+  runner::LocalRunner local(options.jobs, progress_line(options.quiet));
+  std::vector<questions::Checked> checked =
+      questions::check(local, all, options, progress_line(options.quiet));
+  report::Checks checks;
+  int exit_code = runner::interrupted() ? kInterrupted : kPass;
+  for (std::size_t i = 0; i < all.size(); ++i)
+    exit_code = worse(exit_code, add_to_report(all[i], std::move(checked[i]), options, checks));
+  const report::Conclusion conclusion = report::conclude(checks);
+  exit_code = worse(exit_code, exit_code_of(conclusion));
+  if (exit_code != kFailed && std::ranges::any_of(all, &Comparison::lacks_baseline))
+    exit_code = worse(exit_code, kBadUsage);
+  if (exit_code != kInterrupted) checks.steps = next_steps(all, checks, conclusion, options);
+  say_checks(checks, conclusion, options.outputs);
+  options.outputs.say(report::text_of_end(conclusion, stopwatch.passed(), options.outputs.style()));
+  return worse(exit_code, options.outputs.write(report::check_formats(), checks, conclusion));
+}
+
+int run_update(const std::vector<Comparison>& all, const CheckOptions& options) {
+  const bool exists = std::filesystem::exists(options.baseline);
+  runner::LocalRunner local(options.jobs, progress_line(options.quiet));
+  std::vector<questions::NewBaseline> made = questions::measure_baseline(
+      local, all, exists ? baseline::read(options.baseline) : baseline::Baseline(), options,
+      progress_line(options.quiet));
+  if (runner::interrupted()) std::ranges::fill(made, questions::NewBaseline());
+  report::Checks checks = {.all = {}, .is_update = true};
+  baseline::Baseline blocks;
+  int exit_code = runner::interrupted() ? kInterrupted : kPass;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    exit_code =
+        worse(exit_code, add_to_report(all[i], {std::move(made[i].check), made[i].thrown}, options, checks));
+    blocks[all[i].scenario.name] = std::move(made[i].block);
+  }
+  for (const report::Check& check : checks.all)
+    for (const std::string& why : check.reasons) {
+      complain(fmt::format("{}: this result cannot be a baseline: {}\n", check.result.scenario.file, why));
+      exit_code = worse(exit_code, kInconclusive);
+    }
+  const report::Conclusion conclusion = report::conclude(checks);
+  if (exit_code == kPass) {
+    const std::size_t count = baseline::update(options.baseline, blocks);
+    say_checks(checks, conclusion, options.outputs);
+    options.outputs.say_line(
+        fmt::format("{} was written: measured {} of its {} scenarios", options.baseline, all.size(), count));
+    tell_of_given_secrets();
+  } else {
+    complain(fmt::format("{} was not {}\n", options.baseline, exists ? "changed" : "written"));
+  }
+  return worse(exit_code, options.outputs.write(report::check_formats(), checks, conclusion));
+}
+
+}  // namespace hearsay::cli

@@ -1,0 +1,56 @@
+#pragma once
+
+#include <optional>
+
+#include "questions/check.hpp"
+
+namespace hearsay::questions {
+
+/// The runs of one scenario, and those of the older program if there is no baseline. Each function that runs
+/// returns false if it is interrupted. The whole runs so far stay.
+class CheckedRuns {
+ public:
+  CheckedRuns(runner::Runner& runner, Comparison work, const CheckTerms& terms, runner::Listener& listener)
+      : runner_(runner), work_(std::move(work)), terms_(terms), listener_(listener) {}
+
+  /// Makes the first runs.
+  bool begin();
+
+  /// No run follows a traffic storm.
+  bool extend_to(std::uint32_t runs);
+
+  /// Each of so many `scenarios` gets an equal part of the budget. Runs in real time are too slow for that.
+  std::uint32_t most_runs(std::size_t scenarios) const;
+
+  /// Returns the runs of the next look, or 0 if the check has its verdict.
+  std::uint32_t next_look(const report::Check& check, std::size_t scenarios) const;
+
+  const Comparison& work() const { return work_; }
+  bool has_both_sides() const { return now_ && work_.before; }
+  bool has_storm() const;
+  const measure::Outcome& outcome() const { return now_.value(); }
+  Duration spent() const { return spent_; }
+
+ private:
+  struct Side {
+    scenario::Scenario scenario;
+    std::optional<measure::Outcome>* runs;
+  };
+
+  void run_programs(std::uint32_t runs);
+  void run_in_turns(const std::vector<Side>& sides, std::uint32_t runs);
+  void run_with_limit(std::uint32_t runs);
+
+  runner::Runner& runner_;
+  Comparison work_;
+  const CheckTerms& terms_;
+  runner::Listener& listener_;
+  std::optional<measure::Outcome> now_;
+  std::optional<measure::Outcome> older_;
+  Duration spent_ = 0;
+};
+
+/// Whether the check may still fail with more runs.
+bool looks_worse(const report::Check& check);
+
+}  // namespace hearsay::questions

@@ -1,0 +1,150 @@
+#include "results/report/change_table.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <tuple>
+
+#include "base/shown.hpp"
+#include "base/unicode.hpp"
+#include "results/regression/samples.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using regression::Change;
+using regression::Reason;
+using regression::Status;
+
+bool is_signature(const Change& change) { return change.kind == regression::Kind::signature; }
+
+/// A note names all that is not compared. The table adds the values of what has grown.
+bool is_worth_a_row(const Change& change, const Check& check) {
+  if (change.status == Status::not_compared)
+    return (change.reason == Reason::crashes || change.reason == Reason::other_load) &&
+           change.now > regression::kLatencyThatMatters * change.before;
+  return change.status != Status::same && !is_restated(change, check.changes);
+}
+
+/// Smaller values come first. A time says more about its cause than the traffic does, and a count of a check
+/// more than a latency.
+auto place_of(const ChangeRow& row) {
+  constexpr std::array kByKind = {2, 4, 3, 1, 1, 6, 0};
+  const Change& change = *row.change;
+  const bool is_new =
+      is_signature(change) && change.status >= Status::undecided && change.reason != Reason::cut_short;
+  const bool is_traffic =
+      change.kind == regression::Kind::count && change.figure != nullptr && change.figure->is_traffic;
+  return std::tuple(!is_new, -static_cast<int>(change.status),
+                    change.is_undecided() && change.evidence.loss == regression::Strength::hint,
+                    is_traffic ? 5 : kByKind.at(static_cast<std::size_t>(change.kind)),
+                    is_new && change.figure != nullptr ? -change.figure->gravity : 0);
+}
+
+double relative_size(const Change& change) {
+  const double difference = std::abs(change.now - change.before);
+  return is_signature(change) || difference == 0 ? difference
+                                                 : difference / std::max(change.now, change.before);
+}
+
+std::string value_cell(const Change& change, double value, std::size_t runs) {
+  if (!is_signature(change) || std::isnan(value)) return shown_value(change, value);
+  return fmt::format("{} of {}", std::llround(value * static_cast<double>(runs)), runs);
+}
+
+std::string word_for_worse(const Change& change) {
+  if (change.reason == Reason::new_expectation) return "new, and fails";
+  if (change.reason == Reason::no_longer_measured) return "no longer checked";
+  if (!is_signature(change) || change.before > 0) return "worse";
+  return change.reason == Reason::significant &&
+                 (change.figure == nullptr || change.figure->counts_findings())
+             ? "new warning"
+             : "new failure";
+}
+
+std::string status_cell(const ChangeRow& row) {
+  const Change& change = *row.change;
+  switch (change.status) {
+    case Status::worse:
+      return word_for_worse(change) +
+             (row.undecided.empty() ? "" : fmt::format("; ? in {} more", row.undecided.size()));
+    case Status::undecided:
+      return change.reason == Reason::new_failure
+                 ? "new, but undecided"
+                 : "undecided in " + shown_count(row.check->result.outcome.runs, "run");
+    case Status::excused:
+      return "excused: " + explanation_of(change);
+    case Status::better:
+      // A new failure may hide an old one.
+      return !is_signature(change) || change.now > 0 ? "better"
+             : std::ranges::any_of(row.check->changes,
+                                   [](const Change& each) { return is_signature(each) && each.is_worse(); })
+                 ? "no longer seen"
+                 : "fixed";
+    default:
+      return std::string(to_string(change.status));
+  }
+}
+
+std::string scenario_cell(const ChangeRow& row, bool is_brief) {
+  std::string text = row.check->result.scenario.name;
+  if (is_brief && !row.others.empty()) return fmt::format("{} +{}", text, row.others.size());
+  for (const Check* other : row.others) text += ", " + other->result.scenario.name;
+  return text;
+}
+
+}  // namespace
+
+std::vector<ChangeRow> change_rows(const Checks& checks, bool has_details) {
+  std::vector<ChangeRow> single;
+  for (const Check& check : checks.all)
+    for (const Change& change : check.changes)
+      if (has_details || is_worth_a_row(change, check)) single.push_back({&check, &change});
+  std::ranges::stable_sort(single, {}, place_of);
+  if (has_details) return single;
+  std::vector<ChangeRow> rows;
+  for (ChangeRow& each : single) {
+    const auto same = std::ranges::find_if(rows, [&](const ChangeRow& row) {
+      const Change& first = *row.change;
+      return first.subject == each.change->subject && first.kind == each.change->kind &&
+             (first.status == each.change->status || (first.is_worse() && each.change->is_undecided()));
+    });
+    if (same == rows.end()) {
+      rows.push_back(each);
+      continue;
+    }
+    if (place_of(each) == place_of(*same) && relative_size(*each.change) > relative_size(*same->change)) {
+      std::swap(each.check, same->check);
+      std::swap(each.change, same->change);
+    }
+    (same->change->status == each.change->status ? same->others : same->undecided).push_back(each.check);
+  }
+  return rows;
+}
+
+Table change_table(const std::vector<ChangeRow>& rows, const TextStyle& style, bool is_brief) {
+  constexpr std::array kMarks = {" ", "✓", "!", "–", "?", "✗"};
+  Table table({{"", Align::left},
+               {"scenario", Align::left},
+               {"metric", Align::left},
+               {"baseline", Align::right},
+               {"now", Align::right},
+               {"change", Align::right, 1},
+               {"", Align::left}});
+  for (const ChangeRow& row : rows) {
+    const Change& change = *row.change;
+    const verdict::Verdict colour = change.is_worse()                 ? verdict::Verdict::fail
+                                    : change.status <= Status::better ? verdict::Verdict::pass
+                                                                      : verdict::Verdict::inconclusive;
+    table.add({coloured(colour, kMarks.at(static_cast<std::size_t>(change.status)), style),
+               printable(scenario_cell(row, is_brief)),
+               printable(is_signature(change) ? change.subject : plain_name(change, style.has_details)),
+               value_cell(change, change.before, change.runs_before),
+               value_cell(change, change.now, change.runs_now), is_signature(change) ? "" : size_of(change),
+               coloured(colour, status_cell(row), style)});
+  }
+  return table;
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,26 @@
+#pragma once
+
+// The one table of `check`: what has changed in all scenarios.
+
+#include <vector>
+
+#include "results/report/check.hpp"
+#include "results/report/table.hpp"
+
+namespace hearsay::report {
+
+/// One metric. It has the values of the scenario in which it has changed most.
+struct ChangeRow {
+  const Check* check;
+  const regression::Change* change;
+  std::vector<const Check*> others = {};     ///< It has the same status in these.
+  std::vector<const Check*> undecided = {};  ///< It is worse in `check`, and undecided in these.
+};
+
+/// New failures come first. With details, each metric of each scenario has a row of its own.
+std::vector<ChangeRow> change_rows(const Checks& checks, bool has_details);
+
+/// A `brief` table counts the other scenarios of a row, and does not name them.
+Table change_table(const std::vector<ChangeRow>& rows, const TextStyle& style, bool is_brief);
+
+}  // namespace hearsay::report
