@@ -10,6 +10,7 @@
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/load.hpp"
 #include "cli/output/scenario_file.hpp"
@@ -18,6 +19,7 @@
 #include "questions/extension.hpp"
 #include "questions/try/standard.hpp"
 #include "questions/try/suite.hpp"
+#include "questions/try/suite_cost.hpp"
 #include "results/report/layout.hpp"
 #include "results/report/table.hpp"
 #include "runner/interrupt.hpp"
@@ -59,6 +61,25 @@ std::string overview_of(const questions::StandardSuite& suite) {
   if (has_failures)
     text += "What fails today goes into the baseline. The check fails only if it gets worse.\n";
   return text;
+}
+
+std::string sentences_on_cost(const questions::SuiteCost& cost) {
+  const auto time_of = [](const questions::SuiteCost::Runs& runs) {
+    return runner::in_words(static_cast<double>(runs.time) / kSecond);
+  };
+  std::string text = fmt::format(
+      "On one processor, the baseline takes about {} ({} runs), and a check of an unchanged build {} ({} "
+      "runs).",
+      time_of(cost.baseline), cost.baseline.count, time_of(cost.check), cost.check.count);
+  std::vector<std::string> polls;
+  polls.reserve(cost.costly_polls.size());
+  for (const auto& [key, period] : cost.costly_polls)
+    polls.push_back(fmt::format(R"(every = "{}" in {})", format_duration(period), quote(key)));
+  if (!polls.empty())
+    text += fmt::format(
+        R"( Polling is most of that. Raise {}, which makes the measured times coarser, or follow the "log" instead.)",
+        fmt::join(polls, " and "));
+  return report::wrapped(text, 0, columns_of(1)) + '\n';
 }
 
 /// Removes the files and folders that it has made, unless they are kept.
@@ -135,6 +156,10 @@ void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::u
 
   runner::LocalRunner runner(1);
   const questions::StandardSuite suite = questions::standard_suite(runner, subject_, seed, progress_line());
+  std::vector<scenario::Scenario> scenarios;
+  for (const questions::StandardTest& test : suite.tests)
+    if (test.row.why_not.empty()) scenarios.push_back(questions::scenario_of(test.row, subject_));
+  const questions::SuiteCost cost = questions::cost_of(runner, scenarios, progress_line());
   if (runner::interrupted()) throw runner::Interrupted();
   std::uint64_t written = 0;
   for (const questions::StandardTest& test : suite.tests) {
@@ -146,6 +171,7 @@ void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::u
   if (written > 0) files.keep();
   print(overview_of(suite));
   if (written == 0) throw CannotRun("no scenario applies to this program, so nothing was written");
+  print(sentences_on_cost(cost));
   print(
       fmt::format("created {0} in {1}. Measure the baseline, and commit the folder:\n  {2} --update\nThen "
                   "check each change:\n  {2}\n",
