@@ -42,9 +42,9 @@ class StandardJob : public ::testing::Test {
 };
 
 TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
-  EXPECT_THAT(init().out,
-              AllOf(HasSubstr("created 13 scenarios"), HasSubstr("left out: it needs at least 4 members"),
-                    HasSubstr(" check suite --baseline suite/baseline.json --update\n")));
+  EXPECT_THAT(init().out, AllOf(HasSubstr("created 13 scenarios"), HasSubstr("the baseline takes about"),
+                                Not(HasSubstr("Polling")), HasSubstr("left out: it needs at least 4 members"),
+                                HasSubstr(" check suite --baseline suite/baseline.json --update\n")));
   EXPECT_THAT(file("suite/loss.toml"), AllOf(HasSubstr("extends = \"../server.toml\""),
                                              HasSubstr("protocol = \"ip\""), Not(HasSubstr("command"))));
   const auto check = [this](std::vector<std::string> words) {
@@ -58,9 +58,21 @@ TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
   const Ended red = check({"--markdown=summary.md"});
   EXPECT_EQ(red.exit_code, 1);
   for (const std::string& text : {red.out, file("summary.md")})
-    EXPECT_THAT(text, AllOf(ContainsRegex("detection. [ |]*3[.0-9]*s[ |]*7[.0-9]*s"),
+    EXPECT_THAT(text, AllOf(ContainsRegex("detection time [ |]*3[.0-9]*s[ |]*7[.0-9]*s"),
                             HasSubstr("short pauses: no regression in 6 runs"),
-                            HasSubstr("run suite/dead-machine.toml")));
+                            HasSubstr("run suite/dead-machine.toml"),
+                            HasSubstr("--baseline baseline.json --update")));
+
+  // An added scenario hides no regression, and an update tells what it accepts.
+  const Ended added = check({"suite/loss.toml"});
+  EXPECT_EQ(added.exit_code, 1);
+  EXPECT_THAT(added.out, HasSubstr(" check suite/loss.toml --baseline baseline.json --update"));
+  const Ended accepted = check({"--update", "--repeat=6", "--junit=job.xml"});
+  EXPECT_EQ(accepted.exit_code, 0);
+  EXPECT_THAT(accepted.out, AllOf(ContainsRegex("detection time .* worse"),
+                                  HasSubstr("no check can pass against only 6 runs")));
+  EXPECT_THAT(file("job.xml"), AllOf(HasSubstr("detection"), Not(HasSubstr("<failure"))));
+  EXPECT_EQ(check({"suite/loss.toml"}).exit_code, 64);
 }
 
 TEST_F(StandardJob, FitsTheFaultsToASlowDetector) {
@@ -84,7 +96,7 @@ TEST_F(StandardJob, ComparesWithABareProgram) {
                                std::filesystem::perms::owner_all);
   const Ended red = here({"check", "it.toml", "--against=./older", "--set=run.first_runs=6"});
   EXPECT_EQ(red.exit_code, 1);
-  EXPECT_THAT(red.out, ContainsRegex("detection. +1[.0-9]*s +3[.0-9]*s"));
+  EXPECT_THAT(red.out, ContainsRegex("detection time +1[.0-9]*s +3[.0-9]*s"));
   EXPECT_THAT(here({"check", "it.toml", "--against=./oldest"}).err,
               HasSubstr("there is no such program or script"));
 }
@@ -113,8 +125,7 @@ TEST_F(StandardJob, OfTheBuiltInNodesCatchesTheLossOfFullExchanges) {
   EXPECT_EQ(check("--quiet").exit_code, 0);
   const Ended red = check("--set=gossip.protocol=push");
   EXPECT_EQ(red.exit_code, 1);
-  EXPECT_THAT(red.out, AllOf(HasSubstr("partition: a regression in 40 runs\n  ✗"),
-                             HasSubstr("commit rate: 100% before")));
+  EXPECT_THAT(red.out, AllOf(ContainsRegex("✗ .* \\+[0-9] "), ContainsRegex("commit rate +100% ")));
 }
 
 }  // namespace

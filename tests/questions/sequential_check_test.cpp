@@ -96,25 +96,37 @@ TEST_F(SequentialCheck, ABaselineThatIsTooSmallIsToldToGrow) {
   EXPECT_THAT(check.reasons, ::testing::ElementsAre(::testing::EndsWith("--update --repeat 50")));
 }
 
-TEST_F(SequentialCheck, ATrafficStormSparesTheLaterScenariosOfASuite) {
+TEST_F(SequentialCheck, AFixGetsTheRunsThatShowIt_AndAnOldFailureIsCalledOld) {
+  const Build failing = [](std::uint64_t seed, measure::Outcome& run) {
+    if (seed % 4 == 0) add_finding(run, "", {.text = "odd", .flaw = {"odd", ""}});
+  };
+  const auto text_of = [](const report::Check& check) {
+    return to_text(report::Checks{{check}}, {conclude(report::Checks{{check}})});
+  };
+  const report::Check fixed = checked(failing, finding("", 0), 6);
+  EXPECT_EQ(fixed.verdict, Verdict::pass);
+  EXPECT_THAT(text_of(fixed), ::testing::ContainsRegex("odd +50 of 200 +0 of 24 +fixed"));
+  EXPECT_THAT(text_of(checked(failing, failing, 6)),
+              ::testing::HasSubstr("old, as in the baseline: with seed 4: odd"));
+}
+
+TEST_F(SequentialCheck, MoreTrafficSkipsNoScenario_AndOnlyOneGetsFurtherRuns) {
   std::int64_t packets = 100;
   ScriptedRunner runner([&](const scenario::Scenario& each) {
     measure::Outcome run = outcome_with(each);
-    run.programs.value().measure("traffic").add(packets);
+    run.programs.value().measure("connections").add(packets);
     return run;
   });
-  Comparison work = {
-      .scenario = runner::load_text("run.first_runs = 6\n[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
-      .keys = {},
-      .runs = 6,
-      .adds_runs = true};
+  Comparison work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
+                     .keys = {},
+                     .runs = 6,
+                     .adds_runs = true};
   work.before = measure_baseline(runner, {work}, {}, {}).at(0).block;
-  for (const bool is_storm : {false, true}) {
-    packets = is_storm ? 900 : 200;
-    const std::vector<Checked> both = check(runner, {work, work}, {});
-    EXPECT_EQ(both[0].check.value().verdict, Verdict::fail);
-    EXPECT_EQ(both[1].check.has_value(), !is_storm);
-  }
+  packets = 900;
+  const std::vector<Checked> both = check(runner, {work, work}, {});
+  EXPECT_EQ(both[0].check.value().verdict, Verdict::fail);
+  EXPECT_EQ(both[1].check.value().result.outcome.runs, 6U);
+  EXPECT_EQ(report::most_telling(both[1].check.value().changes)->reason, regression::Reason::cut_short);
 }
 
 TEST(Score, IsTheExactProbabilityOfFisher) {

@@ -104,5 +104,17 @@ TEST(Decide, ASlowerStartIsWorseUnderItsOwnName) {
             Status::same);
 }
 
+TEST(TrafficLimit, Is30TimesTheBusiestRun_UnlessTheBaselineCrashedOrWasSilent) {
+  Samples before = {.sent = {50, 100},
+                    .named = {{"crashes", {0, 0}}, {"time_since_fault", {kMinute, kMinute}}}};
+  const scenario::TrafficLimit limit = traffic_limit(before, expecting({})).value();
+  EXPECT_FALSE(limit.is_exceeded(3'000, kSecond));
+  EXPECT_TRUE(limit.is_exceeded(3'001, kMinute));
+  EXPECT_FALSE(limit.is_exceeded(6'000, 2 * kMinute));
+  before.named["crashes"] = {1, 0};
+  EXPECT_FALSE(traffic_limit(before, expecting({})));
+  EXPECT_FALSE(traffic_limit({.sent = {0}, .named = {{"crashes", {0}}}}, expecting({})));
+}
+
 }  // namespace
 }  // namespace hearsay::regression

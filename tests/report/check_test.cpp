@@ -44,11 +44,9 @@ TEST(CheckText, HasWhatIsToldThenALineAChangeThenHowToSeeIt) {
   const std::string text = on_terminal(some_checks(), {});
   EXPECT_THAT(
       text,
-      AllOf(HasSubstr("✗  thirty percent loss: a regression in 1 run\n     gossip.fanout was 3, now is 2\n"),
-            HasSubstr("other: no result: port 8000 is taken\n"),
-            ::testing::ContainsRegex("commit rate +99.8% +97.1% +-2.70 pt +-0.1 pt +worse\n"),
-            Not(HasSubstr("p99")), HasSubstr("Worst run   hearsay run it.toml --seed 17\n"),
-            Not(HasSubstr("\x1b"))));
+      AllOf(HasSubstr("gossip.fanout was 3, now is 2\n"), HasSubstr("other: no result: port 8000 is taken\n"),
+            ::testing::ContainsRegex("commit rate +99.8% +97.1% +-2.70 pt +worse\n"), Not(HasSubstr("p99")),
+            HasSubstr("Worst run   hearsay run it.toml --seed 17\n"), Not(HasSubstr("\x1b"))));
   EXPECT_THAT(on_terminal(some_checks(), {.colour = true}), HasSubstr("\x1b[31mworse\x1b[0m"));
 }
 
@@ -124,6 +122,45 @@ TEST(CheckJson, HasTheStatusOfEachMetricAndTheNotes) {
   EXPECT_EQ(metrics[1]["status"], "same");
   EXPECT_EQ(result["notes"][0]["level"], "failure");
   EXPECT_THAT(result["notes"][0]["text"].get<std::string>(), HasSubstr("99.8% before, 97.1% now"));
+}
+
+TEST(CheckText, ARowStandsOnce_AndARedSuiteFitsOnAScreen) {
+  Checks checks;
+  for (int number = 0; number < 20; ++number) {
+    Check& check = checks.all.emplace_back(some_checks().all.at(0));
+    check.result.scenario.name = "scenario " + std::to_string(number);
+    check.gaps = {"a gap of " + check.result.scenario.name};
+    check.changes.push_back({.subject = "lost <= " + std::to_string(number),
+                             .kind = regression::Kind::bound,
+                             .before = 1,
+                             .now = 0.5,
+                             .status = regression::Status::undecided,
+                             .seeds = {1}});
+  }
+  checks.all.back().changes.push_back({.subject = "never-merges",
+                                       .kind = regression::Kind::signature,
+                                       .before = 0,
+                                       .now = 1,
+                                       .status = regression::Status::worse,
+                                       .reason = regression::Reason::new_failure,
+                                       .seeds = {5},
+                                       .runs_before = 50,
+                                       .runs_now = 6});
+  const std::string text = on_terminal(checks, {.width = 100});
+  EXPECT_LE(std::ranges::count(text, '\n'), 36);
+  EXPECT_THAT(text, AllOf(::testing::ContainsRegex("change\n  ✗  scenario 19 +never-merges +0 of 50 +6 of 6 "
+                                                   "+new failure\n  ✗  scenario 0 \\+19 +commit rate"),
+                          ::testing::ContainsRegex("lost <= 0 +100% +50% .* undecided in 1 run"),
+                          HasSubstr("more rows"), HasSubstr("--seed 5\n")));
+  EXPECT_THAT(as_markdown(checks),
+              AllOf(HasSubstr("scenario 0, scenario 1,"), HasSubstr("a gap of scenario 19")));
+}
+
+TEST(CheckJunit, HasEachNoteInsideACase) {
+  Checks checks = some_checks();
+  checks.all[0].gaps = {"a gap"};
+  const std::string text = as_junit(checks);
+  EXPECT_LT(text.find("a gap"), text.find("</testcase>"));
 }
 
 }  // namespace

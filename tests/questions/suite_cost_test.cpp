@@ -1,0 +1,31 @@
+#include "questions/try/suite_cost.hpp"
+
+#include <gtest/gtest.h>
+
+#include "runner/load.hpp"
+#include "tests/questions/scripted_runner.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+TEST(CostOfASuite, CountsItsRuns_AndNamesPollsThatAreMostOfTheWork) {
+  const scenario::Scenario polled = runner::load_text(
+      "run.first_runs = 6\n[nodes]\ncommand = 'it'\nport = 1\nmembers = { run = 'list', match = '.+', every "
+      "= '1s' }",
+      "it.toml", {});
+  for (const Duration work_of_nodes : {10, 900}) {
+    ScriptedRunner runner([&](const scenario::Scenario& each) {
+      measure::Outcome run = outcome_with(each);
+      run.programs.value().work = static_cast<std::uint64_t>(
+          work_of_nodes + kMinute / each.programs.server.value().members.value().every);
+      return run;
+    });
+    const SuiteCost cost = cost_of(runner, {polled, polled}, runner::nobody());
+    EXPECT_EQ(cost.baseline.count, 400U);
+    EXPECT_EQ(cost.check.count, 12U);
+    EXPECT_EQ(cost.costly_polls.contains("members"), work_of_nodes == 10);
+  }
+}
+
+}  // namespace
+}  // namespace hearsay::questions
