@@ -81,6 +81,13 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
       regression::compare(before, {work.scenario, now, check.result.judgement},
                           {error, work.before->keys, regression::asks_the_same(work.before->keys, work.keys),
                            is_cut_short, work.unchanged_nodes});
+  if (!work.against && std::ranges::any_of(check.changes, [&](const regression::Change& each) {
+        return each.reason == regression::Reason::other_method ||
+               (each.reason == regression::Reason::no_baseline_value &&
+                work.before->program != terms.program);
+      }))
+    check.gaps.emplace_back(
+        "to compare all metrics, go back to a build that you trust; there, --update renews the baseline");
   if (const auto median = before.pace.find("p50");
       now.clock && median != before.pace.end() && now.clock->slack > median->second.latency / 10)
     check.gaps.push_back(

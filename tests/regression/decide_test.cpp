@@ -116,5 +116,12 @@ TEST(TrafficLimit, Is30TimesTheBusiestRun_UnlessTheBaselineCrashedOrWasSilent) {
   EXPECT_FALSE(traffic_limit({.sent = {0}, .named = {{"crashes", {0}}}}, expecting({})));
 }
 
+TEST(Decide, AFewMillisecondsExcuseNoFlood) {
+  for (const char* const time : {"startup", "merge"})
+    EXPECT_EQ(
+        decision_on("bytes", {{time, 5 * kMillisecond}, {"bytes", 100}}, {{time, 1}, {"bytes", 400}}).first,
+        Status::worse);
+}
+
 }  // namespace
 }  // namespace hearsay::regression

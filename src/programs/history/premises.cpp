@@ -21,20 +21,16 @@ bool is_short_delay(const scenario::Fault& fault) {
           std::max(delay.low, delay.mean + 5 * spread) <= kTooShortToUnseat);
 }
 
-/// Whether a fault hits only nodes without a vote.
-bool spares(const scenario::Fault& fault, const scenario::Selector& voters, NodeId nodes) {
+/// Whether a fault hits none of these nodes.
+bool spares(const scenario::Fault& fault, const std::vector<NodeId>& nodes) {
   if (fault.is_on_messages || fault.effect == scenario::Effect::asks || !fault.has("nodes")) return false;
   const auto targets = fault.get<scenario::Selector>("nodes");
   if (targets.kind != scenario::Selector::Kind::ids || targets.random()) return false;
-  for (NodeId node = 0; node < nodes; ++node)
-    if (scenario::selects(targets, node) && scenario::selects(voters, node)) return false;
-  return true;
+  return std::ranges::none_of(nodes, [&](NodeId node) { return scenario::selects(targets, node); });
 }
 
-bool can_block_quorum(const scenario::Fault& fault, const scenario::Ask& invariant, NodeId nodes) {
+bool can_block_quorum(const scenario::Fault& fault) {
   using scenario::Effect;
-  if (invariant.needs_quorum && !invariant.needs_any && spares(fault, *invariant.needs_quorum, nodes))
-    return false;
   const bool is_brief = fault.window.every == 0 && fault.window.length <= kTooShortToUnseat;
   switch (fault.effect) {
     case Effect::copies:
@@ -43,9 +39,11 @@ bool can_block_quorum(const scenario::Fault& fault, const scenario::Ask& invaria
     case Effect::delays:
     case Effect::reorders:
       return !is_short_delay(fault);
+    case Effect::damages:
     case Effect::drops:
-      return !is_brief && !(fault.is_uniform && fault.has("probability") && !fault.ramp &&
-                            fault.get<double>("probability") <= 0.1);
+      return !is_brief &&
+             !((fault.is_uniform || fault.effect == Effect::damages) && fault.has("probability") &&
+               !fault.ramp && fault.get<double>("probability") <= 0.1);
     case Effect::separates:
     case Effect::pauses:
       return !is_brief;
@@ -89,9 +87,14 @@ std::string why_waived(const scenario::Ask& invariant, NodeId node, const scenar
   for (NodeId each = 0; each < history.nodes(); ++each)
     if (is_lost(each) && (!invariant.needs_quorum || scenario::selects(*invariant.needs_quorum, each)))
       losses.insert(lives.last_end(each).by);
+  std::vector<NodeId> deciders;  // Without a quorum, any node may take part in a failover.
+  for (NodeId each = 0; each < history.nodes(); ++each)
+    if (invariant.needs_any || (scenario::selects(*invariant.needs_quorum, each) && !is_lost(each)))
+      deciders.push_back(each);
   const auto may_unseat = [&](Fate step) {
-    return !losses.contains(step) &&
-           (step == kGoesOn || can_block_quorum(scenario.faults.at(step - 1U), invariant, history.nodes()));
+    if (losses.contains(step)) return false;
+    return step == kGoesOn || (can_block_quorum(scenario.faults.at(step - 1U)) &&
+                               !spares(scenario.faults.at(step - 1U), deciders));
   };
   const bool has_other_faults = history.disturbances().last_change(may_unseat) != kEver;
   return !losses.empty() && has_other_faults

@@ -48,6 +48,11 @@ std::string of_late_median(const Row& row, const TestResult& result) {
              : "";
 }
 
+std::string of_waivers(const measure::Programs& found) {
+  const std::vector<measure::Finding> all = found.findings_of(checks::kWaived);
+  return all.empty() ? "" : fmt::format("{} is violated, but waived", quote(all.front().mark));
+}
+
 }  // namespace
 
 bool has_wrong_keys(const measure::Programs& found) {
@@ -113,11 +118,13 @@ std::string what_held(const Row& row, const TestResult& result) {
           0)
     parts.emplace_back("all nodes agree");
   const auto breaks_an_invariant = [&result](const measure::Finding& each) {
-    return result.scenario.programs.server.value().invariants.contains(each.request);
+    return each.figure == checks::kWaived ||
+           result.scenario.programs.server.value().invariants.contains(each.request);
   };
   if ((result.found().tally_of(checks::kBroken) || result.found().tally_of(checks::kBreaches)) &&
       std::ranges::none_of(result.found().findings, breaks_an_invariant))
     parts.emplace_back("the invariants hold");
+  parts.push_back(of_waivers(result.found()));
   if (goes_unnoticed(row, result))
     parts.emplace_back(row.test.versions == 0 ? "no node noticed the fault"
                                               : "no node noticed that another one was away");
@@ -129,7 +136,7 @@ std::string in_brief(const Row& row, const TestResult& result,
                      const std::optional<measure::Overtime>& overtime) {
   constexpr std::size_t kMostColumns = 78;
   const measure::Programs& found = result.found();
-  std::vector<std::string> parts;
+  std::vector<std::string> parts = {of_waivers(found)};
   if (overtime) parts.push_back("recovered only within " + format_duration(overtime->quiet));
   parts.push_back(of_late_median(row, result));
   if (found.count_of(checks::kRefused) > 0)

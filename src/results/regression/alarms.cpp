@@ -43,7 +43,7 @@ class Alarms {
     const bool fails = now_.judgement.expectations.at(index).verdict == verdict::Verdict::fail;
     Metric& metric = metric_of(expectation, text);
     metric.figure = expectation.condition.figure;
-    metric.holds = expectation.condition.is_rate() && !fails;
+    metric.holds = expectation.condition.is_rate() && !fails && held(samples_, expectation);
     if (metric.figure != nullptr && metric.figure->counts_findings() && is_never_measured(*metric.figure)) {
       // A run that skips a check has not broken it. The metric of the check tells that it is gone.
       all_.erase(all_.begin() + (&metric - all_.data()));
@@ -125,6 +125,9 @@ class Alarms {
   void add_vanished_metrics() {
     const auto crashes = before_.named.find(std::string(checks::kCrashes));
     const bool had_crashes = crashes != before_.named.end() && std::ranges::max(crashes->second) > 0;
+    if (const Metric* const now = find(Kind::count, std::string(checks::kCrashes));
+        now != nullptr && now->before == 0 && now->now > 0 && std::ranges::count(now->new_runs, 0.0) == 0)
+      return;  // The new crash explains them, and is no pass.
     for (Metric& metric : all_)
       if (metric.is_amount() && metric.figure != nullptr && is_never_measured(*metric.figure) &&
           !only_warns(*metric.figure) &&

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "base/check.hpp"
+#include "programs/checks/flaws.hpp"
 #include "results/regression/alarms.hpp"
 #include "results/regression/amounts.hpp"
 #include "results/regression/differences.hpp"
@@ -13,6 +14,9 @@
 
 namespace hearsay::regression {
 namespace {
+
+/// Nobody notices a shorter recovery, so ratios of shorter ones say nothing.
+constexpr double kShortestWait = 100 * kMillisecond;
 
 /// A metric, and all that the tests have found about it.
 struct Weighed {
@@ -44,20 +48,25 @@ std::pair<Status, Reason> decide(const Weighed& weighed, Range range, const Term
   if (metric.holds) return {Status::same, Reason::bound_holds};
   if (metric.gap) return {Status::not_compared, *metric.gap};
   if (weighed.excuse) return {Status::excused, *weighed.excuse};
-  if (weighed.evidence.gain >= Strength::likely) return {Status::better, Reason::significant};
+  if (weighed.evidence.gain >= Strength::likely &&
+      (metric.kind != Kind::time || metric.before - metric.now >= kShortestWait))
+    return {Status::better, Reason::significant};
   return {Status::same, Reason::no_evidence};
 }
 
 /// Returns how many times the traffic may grow for the gain of a metric, or 0. A bound, a signature and the
-/// slowest commit only restate other metrics.
+/// slowest commit only restate other metrics, and no traffic speeds up a start.
 double traffic_excused_by(const Weighed& weighed) {
   const Metric& metric = weighed.metric;
-  const bool counts = metric.kind == Kind::rate || metric.percentile || metric.kind == Kind::time ||
+  const bool counts = metric.kind == Kind::rate || metric.percentile ||
+                      (metric.kind == Kind::time && metric.subject != checks::kStartup) ||
                       (metric.kind == Kind::count && !metric.is_traffic());
   if (!counts || weighed.evidence.gain == Strength::none) return 0;
-  return std::max<double>(kSeveralTimes, metric.is_fraction()
-                                             ? metric.now / std::max(metric.before, kShareThatMatters)
-                                             : metric.before / std::max(metric.now, 1.0));
+  return std::max<double>(
+      kSeveralTimes,
+      metric.is_fraction()
+          ? metric.now / std::max(metric.before, kShareThatMatters)
+          : metric.before / std::max(metric.now, metric.kind == Kind::time ? kShortestWait : 1.0));
 }
 
 /// Runs the test that fits the nodes.
@@ -77,8 +86,7 @@ class Scales {
       all.push_back({std::move(metric), evidence});
     }
     const auto best = std::ranges::max_element(all, {}, traffic_excused_by);
-    for (Weighed& each : all)
-      if (each.evidence.loss > Strength::none) apply_excuses(each, *best);
+    for (Weighed& each : all) apply_excuses(each, *best);
     return all;
   }
 
@@ -105,7 +113,9 @@ class Scales {
       Metric net = metric;
       net.old_runs = metric.net->old_runs;
       net.new_runs = metric.net->new_runs;
-      keep_weaker(test(net), metric.net->cause);
+      const Evidence rest = test(net);
+      keep_weaker(rest, metric.net->cause);
+      if (metric.is_traffic()) own.evidence.gain = std::min(own.evidence.gain, rest.gain);
     }
     if (double growth = traffic_excused_by(best_gain); metric.is_traffic() && growth > 0) {
       if (metric.figure != nullptr && metric.figure->grows_with_run)

@@ -179,6 +179,9 @@ void forgive_slack(const Samples& before, const Samples& best, Samples& now) {
   for (auto& [today, row] : now.facts)
     if (const Row* const was = row_of_expectation(before.facts, today))
       raise(*was, best.facts.at(today), row);
+  for (auto& [today, row] : now.rates)
+    if (const Row* const was = row_of_expectation(before.rates, today))
+      raise(*was, best.rates.at(today), row);
 }
 
 }  // namespace

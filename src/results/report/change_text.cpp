@@ -136,7 +136,9 @@ std::string size_of(const Change& change) {
   if (change.kind == MetricKind::rate || change.kind == MetricKind::bound ||
       change.kind == MetricKind::signature)
     return fmt::format("{:+.2f} pt", 100 * (change.now - change.before));
-  return change.before <= 0 || std::max(change.before, change.now) >= static_cast<double>(kNever)
+  constexpr double kTooManyTimes = 1000;
+  return change.before <= change.now / kTooManyTimes ||
+                 std::max(change.before, change.now) >= static_cast<double>(kNever)
              ? ""
              : fmt::format("{:+}%", std::llround(100 * (change.now / change.before - 1)));
 }
