@@ -181,6 +181,8 @@ Ended Process::wait() {
   while (read_more()) continue;
   int status = 0;
   waitpid(std::exchange(pid_, -1), &status, 0);
+  for (std::size_t at = 0; (at = ('\n' + err_).find("\nafter ", at)) != std::string::npos;)
+    err_.erase(at, err_.find('\n', at) + 1 - at);  // Only a busy machine shows the heartbeat.
   return {WIFEXITED(status) ? WEXITSTATUS(status) : -WTERMSIG(status), out_, err_};
 }
 

@@ -135,5 +135,19 @@ TEST(Score, IsTheExactProbabilityOfFisher) {
   EXPECT_EQ(regression::score_of({100, 100}, {109, 109}, 1.1), 1);
 }
 
+TEST_F(SequentialCheck, AnInterruptionKeepsWhatIsDecided_AndPassesNothingElse) {
+  ScriptedRunner runner([](const scenario::Scenario& each) { return outcome_with(each); });
+  Comparison work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
+                     .keys = {},
+                     .runs = 6,
+                     .adds_runs = true};
+  work.before = measure_baseline(runner, {work}, {}, {}).at(0).block;
+  runner.interrupt_after = runner.started.size() + 9;
+  const std::vector<Checked> all = check(runner, {work, work, work}, {});
+  EXPECT_EQ(all[0].check.value().verdict, Verdict::pass);
+  EXPECT_THAT(all[1].check.value().reasons, ::testing::Contains(::testing::HasSubstr("interrupted")));
+  EXPECT_FALSE(all[2].check);
+}
+
 }  // namespace
 }  // namespace hearsay::questions
