@@ -91,13 +91,14 @@ void CheckedRuns::run_in_turns(const std::vector<Side>& sides, std::uint32_t run
   for (const Side& side : sides) left += runs - std::min(runs, made(side));
   runner::Progress progress(listener_, std::nullopt, left, work_.scenario.name);
   bool goes_on = true;
+  std::uint32_t next = made(sides.back());
   for (std::uint32_t done = 0; done < left && goes_on && !runner_.interrupted();) {
     std::vector<scenario::Scenario> scenarios;
     std::vector<const Side*> owners;
-    for (std::uint32_t run = made(sides.back()); run < runs && owners.size() < kRunsOfBatch; ++run)
+    for (; next < runs && owners.size() < kRunsOfBatch; ++next)
       for (const Side& side : sides) {
-        if (run < made(side)) continue;
-        scenario::set_seed(scenarios.emplace_back(side.scenario), work_.scenario.seed + run);
+        if (next < made(side)) continue;
+        scenario::set_seed(scenarios.emplace_back(side.scenario), work_.scenario.seed + next);
         owners.push_back(&side);
       }
     const auto take = [&](std::size_t i, runner::Runs run) {

@@ -40,7 +40,7 @@ expect = [{ that = "commit_latency.p50 <= 150ms", during = "late" }])";
   EXPECT_EQ(command("check", it).exit_code, 0);
   const Ended traded = command("check", it, {"--set=fault.late.delay=150ms", "--set=fault.early.delay=1ms"});
   EXPECT_EQ(traded.exit_code, 1);
-  EXPECT_THAT(traded.out, HasSubstr("commit_latency.p50 <= 150ms during late"));
+  EXPECT_THAT(traded.out, ::testing::ContainsRegex("✗ it commit_latency.p50 <= 150ms.* 100% 0% "));
 }
 
 TEST_F(CheckStatus, ADetectorMaySitOutShortPausesOnly) {

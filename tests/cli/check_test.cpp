@@ -85,8 +85,9 @@ TEST_F(Check, WhatIsAsItWasPasses) {
     EXPECT_EQ(subject["worse"], 0);
   }
   EXPECT_NEAR(subject(result, "commit_rate")["low"].get<double>(), -0.0295, 1e-4) << "0 of 100 pairs differ";
-  EXPECT_THAT(subjects, ElementsAre("commit_rate", "coverage", "commit_latency.p50", "commit_latency.p90",
-                                    "commit_rate(within = \"600ms\")", "messages.sent"));
+  EXPECT_THAT(subjects,
+              ElementsAre("commit_rate", "coverage", "commit_latency.p50", "commit_latency.p90",
+                          "commit_rate(within = \"600ms\")", "messages.sent", "commit_latency.p99 <= 600ms"));
   EXPECT_EQ(check({}).exit_code, 0);
 }
 
@@ -169,7 +170,7 @@ TEST_F(Check, RegressionsAreFoundWithoutBeingAskedFor) {
   const Json more_down = checked({"--set", "fault.kill.nodes={count=9}"}, kill);
   EXPECT_EQ(subject(more_down, "coverage")["regression"], true);
   EXPECT_EQ(subject(more_down, "messages.sent")["regression"], false);
-  EXPECT_THAT(more_down["check"]["told"].dump(), HasSubstr("the number of messages is not compared"));
+  EXPECT_THAT(more_down["check"]["told"].dump(), HasSubstr("faults on nodes have changed: messages"));
 }
 
 TEST_F(Check, AFactThatHoldsInFewerRunsIsFound) {
@@ -257,7 +258,7 @@ TEST_F(Check, WhatIsNotSureYetIsNoPass) {
   const Ended fewer = check({"--loss", "50%", "--repeat", "12"}, kFew);
   EXPECT_EQ(fewer.exit_code, 2);
   EXPECT_THAT(fewer.out, HasSubstr("--loss 50% --repeat 21 --update"));
-  EXPECT_THAT(fewer.out, AllOf(HasSubstr("it may be worse than before: commit rate"),
+  EXPECT_THAT(fewer.out, AllOf(ContainsRegex("commit rate .*% +undecided in 12 runs"),
                                HasSubstr("commit_rate >= 85% held before the change")));
   update(kFew, "12");
   const Ended all = check({"--loss", "50%"}, kFew);
@@ -357,7 +358,6 @@ TEST_F(Check, WhatCannotBeComparedIsRefused) {
       {{"--repeat", "0"}, "--repeat"},
       {{"--against", "other"}, "--against other: cannot be started"},
       {{"--against", "/bin/true"}, "--against /bin/true: is not a hearsay"},
-      {{"--update", "--json", "-"}, "--json"},
       {{"--json", baseline_}, "base.json"},
   };
   for (const auto& [options, why] : bad) {

@@ -75,11 +75,11 @@ TEST_F(OldFiles, EveryBaselinePassesCatchesARegressionAndIsRenewed) {
 // With retries, a loss of 60 % commits as much as a loss of 30 % did without them.
 TEST_F(OldFiles, TheFirstBaselinesAreComparedWithoutRetries) {
   const Json same = json_of({"check", "lossy.toml", "--baseline", "baseline-1.json"})[0];
-  EXPECT_THAT(subjects(same), ElementsAre("commit_rate", "messages.sent"));
+  EXPECT_THAT(subjects(same), ElementsAre("commit_rate", "messages.sent", "commit_rate >= 50%"));
   for (const Json& subject : same["check"]["subjects"]) EXPECT_EQ(subject["baseline"], subject["now"]);
-  EXPECT_THAT(
-      same["check"]["told"].dump(),
-      AllOf(HasSubstr("publish.retry = false"), HasSubstr("nodes reached, latency"), HasSubstr("--update")));
+  EXPECT_THAT(same["check"]["told"].dump(),
+              AllOf(HasSubstr("publish.retry = false"), HasSubstr("nodes reached, p50 latency"),
+                    HasSubstr("--update")));
   const Ended worse = here({"check", "lossy.toml", "--baseline", "baseline-1.json", "--loss", "60%"});
   EXPECT_EQ(worse.exit_code, 1);
   EXPECT_THAT(worse.out, HasSubstr("--set publish.retry=false --repeat 1 --seed "));
@@ -107,7 +107,7 @@ TEST_F(OldFiles, OfAProgramOnlyWhatItLosesIsCompared) {
   EXPECT_THAT(subjects(same),
               ::testing::Each(::testing::AnyOf("commit_rate", "gone == 0", "missing == 0", "crashes == 0")));
   EXPECT_EQ(same["check"]["subjects"][0]["pairs"], nullptr);
-  EXPECT_THAT(same["check"]["told"].dump(), HasSubstr("nodes reached, latency, messages; --update"));
+  EXPECT_THAT(same["check"]["told"].dump(), HasSubstr("at all: nodes reached, acknowledged, p50 latency"));
   EXPECT_EQ(check("python3 " HEARSAY_SOURCE_DIR "/examples/flawed.py selfish")["check"]["verdict"], "fail");
 }
 
@@ -119,7 +119,7 @@ TEST_F(OldFiles, FiguresOfProgramsThatHadAnotherMeaningRaiseNoAlarm) {
   EXPECT_EQ(result["check"]["verdict"], "pass") << result["check"];
   EXPECT_THAT(subjects(result),
               ::testing::UnorderedElementsAre("acknowledged", "gone == 0", "missing == 0", "crashes == 0"));
-  EXPECT_THAT(result["check"]["told"].dump(), HasSubstr("commit rate, nodes reached, latency"));
+  EXPECT_THAT(result["check"]["told"].dump(), HasSubstr("commit rate, nodes reached, p50 latency"));
   const Json rows = json_of({"report", "killed-6.db"});
   EXPECT_EQ(rows[0]["verdict"], "pass") << "the store has no facts for later checks";
   EXPECT_EQ(rows[0]["expectations"].size(), 3U);

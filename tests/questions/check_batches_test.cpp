@@ -27,7 +27,7 @@ TEST(CheckOfManyRuns, PreparesOnlyTheNextOnes) {
   TwoBatches two;
   const Comparison work = {
       runner::load_text("seed = 1\ncluster.nodes = 2\nnodes.command = 'true'", "it", {}), {}, 20'000};
-  EXPECT_FALSE(measure_baseline(two, work, {}, runner::nobody(), 1));
+  EXPECT_FALSE(measure_baseline(two, {work}, {}, {}).at(0).check);
   EXPECT_EQ(two.batches, 2);
   ASSERT_LT(two.seeds.size(), 2'000U);  // So many scenarios need a few megabytes.
   for (std::size_t i = 0; i < two.seeds.size(); ++i) ASSERT_EQ(two.seeds[i], i + 1);

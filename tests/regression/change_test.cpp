@@ -152,7 +152,7 @@ TEST(Change, VersionsWithoutARecordAreNoLosses) {
   EXPECT_EQ(before.versions, 10U);
   EXPECT_EQ(before.committed, Samples::Row(kRuns, 10));
   for (const Change& change : changes(before, scenario, runs(), kAlarm))
-    EXPECT_FALSE(change.is_worse()) << change.subject;
+    EXPECT_EQ(change.is_worse(), change.kind == Kind::messages) << change.subject;
 }
 
 TEST(Change, ATenthOfLatencyIsAllowed) {

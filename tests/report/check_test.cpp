@@ -31,7 +31,11 @@ Checks some_checks() {
        .reason = regression::Reason::significant,
        .evidence = {.interval = verdict::Interval{-0.03, -0.02}},
        .seeds = {17}},
-      {.subject = "commit_latency.p99", .kind = regression::Kind::latency, .before = 3e6, .now = 3.1e6},
+      {.subject = "commit_latency.p99",
+       .kind = regression::Kind::latency,
+       .before = 3e6,
+       .now = 3.1e6,
+       .runs_now = 1},
       {.subject = "messages.sent", .kind = regression::Kind::messages, .before = 751.5, .now = 748}};
   check.told = {"gossip.fanout was 3, now is 2"};
   check.show = "hearsay run it.toml";

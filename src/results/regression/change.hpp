@@ -107,6 +107,7 @@ struct Change {
 
   bool is_worse() const { return status == Status::worse; }
   bool is_undecided() const { return status == Status::undecided; }
+  bool is_traffic() const { return kind == Kind::count && figure != nullptr && figure->is_traffic; }
   bool has_values() const { return !std::isnan(before) && !std::isnan(now); }
   /// No new run has this failure, and it was frequent enough that more runs can show its fix.
   bool may_be_fixed() const {

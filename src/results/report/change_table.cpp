@@ -34,11 +34,9 @@ auto place_of(const ChangeRow& row) {
   const Change& change = *row.change;
   const bool is_new =
       is_signature(change) && change.status >= Status::undecided && change.reason != Reason::cut_short;
-  const bool is_traffic =
-      change.kind == regression::Kind::count && change.figure != nullptr && change.figure->is_traffic;
   return std::tuple(!is_new, -static_cast<int>(change.status),
                     change.is_undecided() && change.evidence.loss == regression::Strength::hint,
-                    is_traffic ? 5 : kByKind.at(static_cast<std::size_t>(change.kind)),
+                    change.is_traffic() ? 5 : kByKind.at(static_cast<std::size_t>(change.kind)),
                     is_new && change.figure != nullptr ? -change.figure->gravity : 0);
 }
 
@@ -94,6 +92,33 @@ std::string scenario_cell(const ChangeRow& row, bool is_brief) {
   return text;
 }
 
+std::string metric_cell(const ChangeRow& row, bool has_key) {
+  if (is_signature(*row.change)) return row.change->subject;
+  return plain_name(*row.change, has_key) +
+         (row.more_traffic == 0 ? "" : fmt::format(", {} alike", row.more_traffic));
+}
+
+/// One cause moves all metrics of traffic. Unless they fail the check, the one that has moved most stands for
+/// the others.
+void fold_traffic(std::vector<ChangeRow>& rows) {
+  for (const Status status : {Status::better, Status::excused, Status::not_compared}) {
+    const auto size = [status](const ChangeRow& row) {
+      return row.change->is_traffic() && row.change->status == status ? relative_size(*row.change) : -1;
+    };
+    const auto largest = std::ranges::max_element(rows, {}, size);
+    if (largest == rows.end()) return;
+    const auto is_covered = [&, kept = *largest](const ChangeRow& row) {
+      const auto has = [&](const Check* check) {
+        return check == kept.check || std::ranges::count(kept.others, check) > 0;
+      };
+      return size(row) >= 0 && row.change != kept.change && has(row.check) &&
+             std::ranges::all_of(row.others, has);
+    };
+    largest->more_traffic += static_cast<std::size_t>(std::ranges::count_if(rows, is_covered));
+    std::erase_if(rows, is_covered);
+  }
+}
+
 }  // namespace
 
 std::vector<ChangeRow> change_rows(const Checks& checks, bool has_details) {
@@ -120,6 +145,7 @@ std::vector<ChangeRow> change_rows(const Checks& checks, bool has_details) {
     }
     (same->change->status == each.change->status ? same->others : same->undecided).push_back(each.check);
   }
+  fold_traffic(rows);
   return rows;
 }
 
@@ -138,8 +164,7 @@ Table change_table(const std::vector<ChangeRow>& rows, const TextStyle& style, b
                                     : change.status <= Status::better ? verdict::Verdict::pass
                                                                       : verdict::Verdict::inconclusive;
     table.add({coloured(colour, kMarks.at(static_cast<std::size_t>(change.status)), style),
-               printable(scenario_cell(row, is_brief)),
-               printable(is_signature(change) ? change.subject : plain_name(change, style.has_details)),
+               printable(scenario_cell(row, is_brief)), printable(metric_cell(row, style.has_details)),
                value_cell(change, change.before, change.runs_before),
                value_cell(change, change.now, change.runs_now), is_signature(change) ? "" : size_of(change),
                coloured(colour, status_cell(row), style)});

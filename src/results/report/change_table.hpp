@@ -15,6 +15,7 @@ struct ChangeRow {
   const regression::Change* change;
   std::vector<const Check*> others = {};     ///< It has the same status in these.
   std::vector<const Check*> undecided = {};  ///< It is worse in `check`, and undecided in these.
+  std::size_t more_traffic = 0;              ///< It also stands for so many other metrics of traffic.
 };
 
 /// New failures come first. With details, each metric of each scenario has a row of its own.

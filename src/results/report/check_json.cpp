@@ -65,7 +65,8 @@ Json subject(const Check& check, const Change& change) {
 Json object(const Check& check) {
   Json subjects = Json::array();
   for (const Change& change : check.changes)
-    if (change.has_values() || change.is_worse()) subjects.push_back(subject(check, change));
+    if ((change.has_values() && change.runs_now > 0) || change.is_worse())
+      subjects.push_back(subject(check, change));
   std::vector<std::string> told = check.told;
   for (const auto& more : {check.gaps, sentences_on(regression::Status::not_compared, check.changes),
                            verdict::caveats_of(check.result.scenario, check.result.outcome),
