@@ -44,7 +44,7 @@ TEST(TryCommand, PrintsACommandThatRepeatsAFailureOfTheSearch) {
   const Folder folder;
   const std::string node = "python3 -S " + folder.write("node.py", kFourPeers);
   const std::string kept = folder.path("kept");
-  const Ended tried = hearsay({"try", "--workload", "broadcast", "--keep", kept, node});
+  const Ended tried = hearsay({"try", "--workload", "broadcast", "--only", "search", "--keep", kept, node});
   EXPECT_EQ(tried.exit_code, 1) << tried.out << tried.err;
   EXPECT_THAT(tried.out, HasSubstr("✗  search"));
   EXPECT_THAT(tried.out, HasSubstr(" run " + kept + "/scenario.toml\n"));
