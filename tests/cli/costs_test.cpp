@@ -43,13 +43,6 @@ TEST_F(ServerCosts, AKnownServerHasACommonNameButAFileWins) {
   EXPECT_THAT(hearsay({"run", "redis", "--dry-run"}, here).out, HasSubstr("servers"));
   folder_.write("redis", quick());
   EXPECT_THAT(hearsay({"run", "redis", "--dry-run"}, here).out, ::testing::Not(HasSubstr("servers")));
-
-  std::filesystem::permissions(folder_.write("nats", "#!/bin/sh\necho I am the real one >&2\n"),
-                               std::filesystem::perms::owner_all);
-  EXPECT_THAT(
-      hearsay({"try", "nats"}, {.environment = {"PATH=" + folder_.path("") + ":/usr/bin:/bin:/usr/sbin"}})
-          .err,
-      HasSubstr("I am the real one"));
 }
 
 TEST_F(ServerCosts, TryRefusesASettingThatItWouldIgnore) {

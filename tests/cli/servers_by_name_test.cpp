@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include <filesystem>
 #include <string>
 #include <utility>
 
@@ -23,6 +24,23 @@ TEST_F(ServersByName, TryKnowsTheProgramBehindEachCommonName) {
     EXPECT_EQ(ended.exit_code, 69) << name;
     EXPECT_THAT(ended.err, ::testing::HasSubstr(program));
   }
+}
+
+TEST_F(ServersByName, ANameMeansTheServer_UnlessTheCommandIsComplete) {
+  const auto install = [&](const char* name) {
+    std::filesystem::permissions(folder_.write(name, "#!/bin/sh\n"), std::filesystem::perms::owner_all);
+  };
+  const auto described = [&](const char* node) {
+    return hearsay({"init", "--node", node, "-"},
+                   {.environment = {"PATH=" + folder_.path("")}, .folder = folder_.path("")});
+  };
+  for (const char* name : {"nats", "nats-server", "alertmanager"}) install(name);
+  EXPECT_THAT(described("nats").out, ::testing::HasSubstr("\"nats-server "));
+  EXPECT_THAT(described("nats {port} {peer}").err, ::testing::HasSubstr("listened on no port"));
+  EXPECT_THAT(described("alertmanager").out, ::testing::HasSubstr("\"alertmanager --config"));
+  install("prometheus-alertmanager");
+  EXPECT_THAT(described("alertmanager").out, ::testing::HasSubstr("\"prometheus-alertmanager --config"));
+  EXPECT_THAT(described("./alertmanager").out, ::testing::HasSubstr("/alertmanager --config"));
 }
 
 TEST_F(ServersByName, CompareDropsThePacketsOfAKnownServer) {

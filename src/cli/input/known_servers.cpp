@@ -43,6 +43,26 @@ void replace_program(scenario::Node& node, bool is_command, std::string_view pro
     line->text.replace(0, program.size(), path);
 }
 
+/// Its makers ship Alertmanager under this name, and Debian under a longer one.
+constexpr std::string_view kAlertmanager = "alertmanager";
+
+/// Returns null if a name or a path means no known server.
+const KnownServer* server_called(const std::filesystem::path& word) {
+  const std::string name = word.filename();
+  const std::string_view program = word.has_parent_path() && name != kAlertmanager
+                                       ? std::string_view(name)
+                                       : describing::program_called(name);
+  const auto* const known = std::ranges::find(kKnownServers, program, &KnownServer::program);
+  return known == kKnownServers.end() ? nullptr : known;
+}
+
+std::filesystem::path program_to_start(const KnownServer& known, std::filesystem::path word) {
+  if (&known != server_called(kAlertmanager)) return word.replace_filename(known.runs);
+  if (word.has_parent_path()) return word;
+  const auto is_on_path = [](std::string_view name) { return !installed_file(std::string(name)).empty(); };
+  return !is_on_path(known.runs) && is_on_path(kAlertmanager) ? kAlertmanager : known.runs;
+}
+
 }  // namespace
 
 std::vector<std::string_view> known_servers() {
@@ -57,11 +77,9 @@ bool is_common_name(std::string_view word) { return describing::program_called(w
 /// The user's path takes the place of the program's name, also where the program is its own client.
 std::optional<std::string> known_description(const std::string& command, bool needs_program) {
   const ProgramInCommand written = program_in(command);
-  std::filesystem::path program = describing::program_called(written.program);
-  const auto* const known =
-      std::ranges::find(kKnownServers, program.filename().string(), &KnownServer::program);
-  if (known == kKnownServers.end()) return {};
-  program.replace_filename(known->runs);
+  const KnownServer* const known = server_called(written.program);
+  if (known == nullptr) return {};
+  const std::filesystem::path program = program_to_start(*known, written.program);
   if (needs_program && installed_file(program).empty())
     throw CannotRun(
         program == known->runs

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <filesystem>
 #include <vector>
 
 #include "base/errors.hpp"
@@ -15,6 +16,7 @@
 #include "cli/output/program_file.hpp"
 #include "runner/load.hpp"
 #include "scenario/load.hpp"
+#include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -26,9 +28,13 @@ bool names_a_description(const std::string& word) {
 
 bool is_installed(const std::string& program) { return !installed_file(program).empty(); }
 
+/// A command that gives a node its address or its peers is complete, so it starts the program that it names.
 std::optional<std::string> text_of_known_server(const std::string& command) {
+  static const scenario::Pattern placing(R"(\{(?:address|port|peer|first|nodes))");
   const std::string program = program_in(command).program;
-  return is_common_name(program) && is_installed(program) ? std::nullopt : known_description(command);
+  const bool is_own = is_common_name(std::filesystem::path(program).filename().string()) &&
+                      is_installed(program) && placing.is_in(command);
+  return is_own ? std::nullopt : known_description(command);
 }
 
 questions::Subject subject_of_description(const scenario::Scenario& scenario) {
