@@ -14,11 +14,13 @@
 #include "describing/recognition.hpp"
 #include "describing/services.hpp"
 #include "programs/drafting/first_look.hpp"
+#include "runner/load.hpp"
 #include "scenario/compose/networks.hpp"
 #include "scenario/fault_writer.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/load.hpp"
 #include "scenario/mount_date.hpp"
+#include "scenario/written.hpp"
 
 namespace hearsay::describing {
 namespace {
@@ -136,6 +138,18 @@ void keep_only_the_start(scenario::Table& service) {
                 [](const scenario::Member& each) { return each.key != scenario::kHealthcheck; });
 }
 
+/// A cluster that does not form gets no writes and no operations. A scenario that needs them is not to blame.
+void refuse_if_invalid_and_unformed(runner::Runner& runner, const scenario::Table& tree) {
+  const std::string within = "nodes.start_within=2m";
+  try {
+    runner::load_text(scenario::to_toml(tree), "the scenario", {within});
+  } catch (const InputError&) {
+    if (const Trouble trouble = trouble_of(runner, without_faults(tree), {"run.length=10s", within});
+        !trouble.has_run() && !trouble.writes_fail)
+      throw CannotRun(trouble.why);
+  }
+}
+
 void add_what_a_run_shows(runner::Runner& runner, Completion& done, const scenario::Scenario& read,
                           const HasProgram& has_program) {
   scenario::Table& tree = done.tree;
@@ -170,6 +184,7 @@ void add_what_a_run_shows(runner::Runner& runner, Completion& done, const scenar
   }
   if (has_requests(read.programs.server.value())) return;
   const Recognized known = recognize(runner, done, read, {services, is_silent(services), has_program});
+  if (known == Recognized::with_checks) refuse_if_invalid_and_unformed(runner, tree);
   if (known == Recognized::without_checks)
     notices.emplace_back(
         R"(The containers run a known server, but fewer than two of them answer its requests for a cluster. If they need a password, give it in "login" or "headers" of a description)");

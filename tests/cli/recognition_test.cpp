@@ -52,8 +52,9 @@ class Recognition : public ::testing::Test {
       judge_(*run.programs.server, outcome);
       return outcome;
     });
-    done_ = complete(runner, {tree}, runner::load_text(scenario::to_toml(tree), "it", {}),
-                     [](NodeId, const std::string&) { return true; });
+    const Scenario read = runner::load_text(scenario::to_toml(tree), "it", {});
+    scenario::merge(tree, scenario::parse_toml(needing_requests_, "it.toml"));
+    done_ = complete(runner, {tree}, read, [](NodeId, const std::string&) { return true; });
     return runner::load_text(scenario::to_toml(done_.tree), "it", {});
   }
 
@@ -64,6 +65,7 @@ class Recognition : public ::testing::Test {
 
   std::string keys_ = "command: serve";
   std::string networks_;
+  std::string needing_requests_;  // These keys are valid only in the completed description.
   std::string bad_setting_ = "none";
   std::string other_program_ = "web";
   NodeId servers_ = 3;
@@ -141,6 +143,16 @@ TEST_F(Recognition, KeepsMembersThatNeverMeet) {
     if (asked.members) throw CannotRun("no cluster");
   };
   EXPECT_TRUE(on(completed("redis-server"), 0).members);
+  EXPECT_EQ(done_.refusal, "");
+}
+
+TEST_F(Recognition, BlamesTheMissingNodeIfAScenarioNeedsWrites) {
+  judge_ = [](const Server& asked, measure::Outcome&) {
+    if (asked.members) throw CannotRun("node 2 is missing");
+  };
+  needing_requests_ = "publish.versions = 3";
+  EXPECT_THROW(completed("redis-server"), InputError);
+  EXPECT_EQ(done_.refusal, "node 2 is missing");
 }
 
 TEST_F(Recognition, KeepsACheckWithAWrongAnswer_ButNoneThatSeesNothing) {
