@@ -177,7 +177,8 @@ Draft best_draft(const std::string& command, const drafting::Listening& alone) {
       each.seen = std::move(seen);
     return each;
   };
-  if (in_a_row(ports) >= 3 && command.find("{peer") == std::string::npos) {
+  if (in_a_row(ports) >= 3 && command.find("{peer") == std::string::npos &&
+      command.find("{first") == std::string::npos) {
     draft.nodes_in_process = in_a_row(ports);
     draft.programs.subnet.reset();
     return look(draft);
@@ -236,9 +237,16 @@ std::string shape_of(const Draft& draft) {
              : "";
 }
 
+/// Clients use HTTP or TCP rather than UDP.
 std::uint16_t port_of(const Draft& draft) {
   const bool is_fixed = !shape_of(draft).empty() || draft.programs.command.find("{port") != std::string::npos;
-  return draft.seen.http.empty() || is_fixed ? draft.programs.server.value().port : draft.seen.http.front();
+  const std::uint16_t first = draft.programs.server.value().port;
+  if (is_fixed) return first;
+  if (!draft.seen.http.empty()) return draft.seen.http.front();
+  const Ports& tcp = draft.seen.tcp;
+  const auto lasting =
+      std::ranges::find_if_not(tcp, [](std::uint16_t port) { return drafting::is_chosen_by_chance(port); });
+  return lasting == tcp.end() || std::ranges::count(tcp, first) > 0 ? first : *lasting;
 }
 
 /// The date is late in the day, so that a certificate of today is valid.

@@ -169,6 +169,17 @@ TEST_F(AsItIs, InitWritesWhatItSees) {
                     Not(HasSubstr("wrong path"))));
 }
 
+TEST_F(AsItIs, InitPrefersATcpPortToARowOfUdpPorts) {
+  const std::string script = folder_.write("ports.py", R"(import _socket, time
+held = {7000: _socket.socket(), 7400: _socket.socket(type=_socket.SOCK_DGRAM),
+        7401: _socket.socket(type=_socket.SOCK_DGRAM)}
+for port in held: held[port].bind((b"", port))
+held[7000].listen()
+time.sleep(1)
+)");
+  EXPECT_THAT(hearsay({"init", "--node", "python3 -S " + script, "-"}).out, HasSubstr("\nport = 7000 "));
+}
+
 TEST_F(AsItIs, InitSaysWhyAServerDoesNotStart) {
   const Ended ended = hearsay({"init", "--node", "echo Error: no module at {address} >&2; exit 3", "-"});
   EXPECT_EQ(ended.exit_code, 69);

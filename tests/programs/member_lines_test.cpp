@@ -39,6 +39,12 @@ TEST_F(MemberLines, TakeTheEventsAndNotTheAttempts) {
   EXPECT_EQ(patterns(), R"(joined: (\S+) / failed: (\S+))");
 }
 
+TEST_F(MemberLines, AreFoundBehindAPrefixThatSeemsToNameANode) {
+  log(When::before, "n1/n1/n1 up: n{}");
+  log(When::down, "n1/n1/n1 down: n{}");
+  EXPECT_EQ(patterns(), R"(up: (\S+) / down: (\S+))");
+}
+
 TEST_F(MemberLines, TakeNoErrorMessageForADeath) {
   for (const When when : {When::before, When::after}) log(when, "member joined: n{}");
   log(When::down, "failed to send to n{} (connection refused)");

@@ -63,15 +63,18 @@ class Candidates {
     constexpr std::size_t kMostBytes = 400;  // of a line
     constexpr int kMostAlike = 3;            // lines of one node that tell the same
     std::vector<const Said*> telling;
-    std::map<std::tuple<When, NodeId, NodeId, std::string>, int> alike;
+    // Each place in a line has its own count, since the "01" of a date seems to name a node, too.
+    std::map<std::tuple<When, NodeId, NodeId, std::string, int>, int> alike;
     for (const Said& line : lines) {
       if (line.when > When::after) break;
       const std::string_view text = std::string_view(line.text).substr(0, kMostBytes);
       if (is_error_message(text)) continue;
+      int place = 0;
       for (const std::string_view word : programs::words_for_nodes(text)) {
+        ++place;
         const std::optional<NodeId> about = named(word);
         if (!about || about == line.node ||
-            ++alike[{line.when, line.node, *about, pattern_for(text)}] > kMostAlike)
+            ++alike[{line.when, line.node, *about, pattern_for(text), place}] > kMostAlike)
           continue;
         if (telling.empty() || telling.back() != &line) telling.push_back(&line);
         if (about != kVictim || seen_.size() >= kMostPatterns) continue;
