@@ -12,7 +12,7 @@
 // It may also have these keys:
 //
 // quiet            A recovery period that follows the values.
-// caveat           A sentence about its writes.
+// premises         For an invariant of the usual description, what takes the place of its `needs_all`.
 // formed_by        The cluster has not formed unless this invariant holds without faults.
 //
 // A probe says nothing about the state of the cluster. So a check whose probes succeed is always kept.

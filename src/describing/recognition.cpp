@@ -46,9 +46,6 @@ class Recognition {
     if (!has("members") && !has("write")) return false;
     if (has_job() && has_formed_) tree_ = with(tree_, {"setup"});
     name_unanswered_checks();
-    if (const scenario::Text* const caveat = server_.shipped.find_text("caveat");
-        caveat != nullptr && has("write"))
-      done_.caveats.push_back(caveat->text);
     if (has("write") && !loses_without_faults_) add_expectations();
     done_.notices.push_back(
         fmt::format("The containers run {}, so Hearsay uses the requests for that server: {}",

@@ -42,10 +42,16 @@ std::vector<const KnownServer*> servers_behind(std::string_view process) {
 scenario::Table asking_of(const KnownServer& known) {
   scenario::Table tree = shipped_tree(known.like);
   scenario::merge(tree, shipped_tree(fmt::format("images/{}", known.like)));
+  const scenario::Table premises = tree.table_at("premises");
   scenario::Table& nodes = tree.table_at("nodes");
   const scenario::Table knobs = nodes.table_at("knobs");
   for (const scenario::Member& knob : knobs.members)
     nodes.table_at("values").put({knob.key, knob.where, knob.node.as<scenario::Array>()->front()});
+  for (const scenario::Member& premise : premises.members) {
+    scenario::Table& invariant = nodes.table_at("invariants").table_at(premise.key);
+    invariant.erase("needs_all");
+    scenario::merge(invariant, scenario::Table(*premise.node.as<scenario::Table>()));
+  }
   const auto is_taken_away = [](const scenario::Member& each) { return each.node.as<bool>() != nullptr; };
   for (const char* const key : {"invariants", "actions"})
     std::erase_if(nodes.table_at(key).members, is_taken_away);

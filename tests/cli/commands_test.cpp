@@ -80,7 +80,7 @@ TEST(List, HasASchemaThatKnowsEveryKeyOfTheScenarios) {
     const bool is_of_image = file.path().parent_path().filename() == "images";
     scenario::Table tree = is_of_image ? describing::shipped_tree("images/" + file.path().stem().string())
                                        : scenario::load(file.path()).tree;
-    for (const char* const of_recognition : {"probe", "credentials", "quiet", "caveat", "formed_by"})
+    for (const char* const of_recognition : {"probe", "credentials", "quiet", "premises", "formed_by"})
       if (is_of_image) tree.erase(of_recognition);
     EXPECT_THAT(unknown_to(schema, tree), IsEmpty()) << file.path();
   }

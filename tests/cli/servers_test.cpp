@@ -115,6 +115,19 @@ TEST_F(Servers, TheResultNamesWhatTheyTriedToReachOutside) {
               HasSubstr("programs tried to reach \"localhost:443\" outside of the cluster"));
 }
 
+TEST_F(Servers, NomadMayLookForConsul) {
+  const Ended ended = command("run", R"(
+cluster.nodes = 2
+run.length = "1s"
+[nodes]
+command = "bash -c '(: </dev/tcp/127.0.0.1/8500); (: </dev/tcp/127.0.0.1/443); echo started; exec sleep 999'"
+port    = 4646
+ready   = { log = 'started' }
+invariants.up = { run = "true" }
+)");
+  EXPECT_THAT(ended.out, HasSubstr("tried to reach \"localhost:443\" outside of the cluster"));
+}
+
 TEST_F(Servers, OneProcessMayHoldAllNodes) {
   const std::string scenario =
       "clients.quiet = '1s'\n[nodes]\nport = 9000\none_process = true\nread = { wire = '^(\\d+)$' }\n"

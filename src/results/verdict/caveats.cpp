@@ -11,15 +11,26 @@
 namespace hearsay::verdict {
 namespace {
 
+constexpr std::string_view kOnPublishedWrites =
+    "A write to Redis is a published message, and no key. So a lost write does not mean a lost key";
+
 bool lacks_members_and_data(const scenario::Programs& programs) {
   return programs.server && programs.server->container && !programs.server->members &&
          !programs.server->read && !programs.server->agree;
+}
+
+bool writes_by_publishing(const scenario::Programs& programs) {
+  return programs.server && programs.server->write &&
+         programs.server->write->text.starts_with("PUBLISH news ");
 }
 
 }  // namespace
 
 std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario) {
   std::vector<std::string> all = scenario.caveats;
+  // A stored row of an earlier release may have this caveat already.
+  if (writes_by_publishing(scenario.programs) && std::ranges::count(all, kOnPublishedWrites) == 0)
+    all.emplace_back(kOnPublishedWrites);
   if (lacks_members_and_data(scenario.programs) && why_nothing_is_checked(scenario).empty())
     all.push_back(fmt::format(
         "Hearsay checked only crashes, hangs, {}and traffic. It did not check members or data",

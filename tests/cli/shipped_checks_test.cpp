@@ -1,0 +1,65 @@
+// A known server has the same checks in a container or not, and earlier baselines stay valid.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "describing/shipped.hpp"
+#include "questions/check_sides.hpp"
+#include "results/verdict/caveats.hpp"
+#include "runner/load.hpp"
+#include "scenario/keys.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/written.hpp"
+#include "tests/questions/scripted_runner.hpp"
+
+namespace hearsay::describing {
+namespace {
+
+scenario::Scenario shipped_scenario(const std::string& name, const std::vector<std::string>& settings = {}) {
+  return runner::load_text(scenario::to_toml(shipped_tree(name)), name, settings);
+}
+
+TEST(ShippedChecks, AClusterMustServe_AndItsFaultsDoNotWaitForThat) {
+  for (const auto& [server, name] :
+       {std::pair("consul", "leader"), std::pair("nomad", "leader"), std::pair("redis-server", "serves")}) {
+    const scenario::Ask ask = shipped_scenario(server).programs.server.value().invariants.at(name);
+    EXPECT_TRUE(ask.needs_all && !ask.needs_any && !ask.needs_quorum) << server;
+    scenario::Table of_image = asking_of(*servers_behind(server).front());
+    const scenario::Table& own = of_image.table_at("nodes").table_at("invariants").table_at(name);
+    EXPECT_NE(own.find("needs_all") == nullptr, own.find("needs_quorum") == nullptr) << server;
+  }
+}
+
+TEST(ShippedChecks, ARedisNodeThatNeverTakesOverIsAMember_UntilItFails) {
+  const scenario::Pattern member(
+      shipped_scenario("redis-server").programs.server.value().members.value().match);
+  EXPECT_EQ(member.first_in("a 10.0.0.1:6379@16379 myself,slave,nofailover b"), "10.0.0.1");
+  EXPECT_FALSE(member.is_in("a 10.0.0.1:6379@16379 slave,fail?,nofailover b"));
+}
+
+TEST(ShippedChecks, OnlyRedisClusterSaysThatItsWritesArePublished) {
+  EXPECT_THAT(verdict::caveats_of_nodes(shipped_scenario("redis-server")),
+              ::testing::ElementsAre(::testing::HasSubstr("published message")));
+  EXPECT_TRUE(verdict::caveats_of_nodes(shipped_scenario("redis-sentinel")).empty());
+}
+
+TEST(ShippedChecks, AnInvariantThatTheBaselineLacksIsLeftOut_UnlessTheUserAddedIt) {
+  const auto work_with = [](const std::string& setting) {
+    const scenario::Scenario it = shipped_scenario("nomad", {setting});
+    return questions::Comparison{it, scenario::keys_of(*it.written), 1};
+  };
+  const questions::Comparison old = work_with("nodes.invariants.leader=false");
+  std::vector all = {work_with("nodes.invariants.own={ http = 'GET /' }")};
+  questions::attach_baseline(
+      {{old.scenario.name, questions::block_of(old, questions::outcome_with(old.scenario), {})}}, {}, all);
+  EXPECT_THAT(all[0].scenario.programs.server.value().invariants,
+              ::testing::ElementsAre(::testing::Key("alive"), ::testing::Key("own")));
+  EXPECT_THAT(all[0].set, ::testing::ElementsAre("nodes.invariants.leader=false"));
+}
+
+}  // namespace
+}  // namespace hearsay::describing
