@@ -9,7 +9,7 @@
 
 #include "describing/completion.hpp"
 #include "describing/drafted_requests.hpp"
-#include "questions/try/suite.hpp"
+#include "questions/tests/list.hpp"
 #include "results/verdict/caveats.hpp"
 #include "runner/load.hpp"
 #include "scenario/compose/compose.hpp"
@@ -182,7 +182,7 @@ TEST_F(Recognition, OwnServicesThatGossipGetFaultsBesideAKnownServer) {
   const Scenario it = completed("redis-server");
   EXPECT_THAT(done_.caveats, ::testing::Contains(HasSubstr("of c, web")));
   const auto step_of = [&](const char* test, std::uint64_t seed) {
-    return questions::row_named(test, questions::subject_of(it), seed).test.toml();
+    return questions::test_named(test, questions::subject_of(it), seed).test.toml();
   };
   EXPECT_THAT(step_of("dead machine", 1), HasSubstr("nodes = [1, 3]"));
   for (std::uint64_t seed = 1; seed < 9; ++seed)

@@ -76,8 +76,8 @@ class Confirming : public ::testing::Test {
   Duration seconds_up_to(std::uint32_t most) { return static_cast<Duration>(1 + random_() % most) * kSecond; }
 
   /// Each test has a partition, and most have damage, too.
-  std::vector<Row> some_tests() {
-    std::vector<Row> rows;
+  std::vector<questions::Test> some_tests() {
+    std::vector<questions::Test> rows;
     for (int number = 0; number < 4; ++number) {
       search::TestCase test = blank_test(subject_, 1 + random_() % 100);
       test.versions = 3;
@@ -90,12 +90,12 @@ class Confirming : public ::testing::Test {
   }
 
   /// Runs the tests in one search.
-  std::vector<Confirmed> confirmed(const RepairingServer& server, const std::vector<Row>& rows,
+  std::vector<Confirmed> confirmed(const RepairingServer& server, const std::vector<questions::Test>& rows,
                                    Purpose purpose = Purpose::fixed_test) const {
     ScriptedRunner runner(server);
     Confirmer confirmer(runner, subject_, runner::nobody(), true);
     std::vector<Confirmed> all;
-    for (const Row& row : rows) {
+    for (const questions::Test& row : rows) {
       all.push_back(confirmer.test(row, purpose).value());
       for (const verdict::Failure& bug : all.back().result.bugs) confirmer.remember(bug);
     }
@@ -134,7 +134,7 @@ TEST_F(Confirming, PlainRunOfTheSavedScenarioGivesTheSameResult) {
 TEST_F(Confirming, AFixedTestHasTheSameResultAloneAsAfterOthers) {
   for (int count = 0; count < kServers; ++count) {
     const RepairingServer server = {seconds_up_to(300), seconds_up_to(40)};
-    const std::vector<Row> rows = some_tests();
+    const std::vector<questions::Test> rows = some_tests();
     const std::vector<Confirmed> together = confirmed(server, rows);
     for (std::size_t i = 1; i < rows.size(); ++i) {
       const Confirmed alone = confirmed(server, {rows[i]}).front();

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "programs/checks/flaws.hpp"
-#include "questions/try/suite.hpp"
+#include "questions/tests/list.hpp"
 #include "runner/load.hpp"
 #include "tests/questions/searching.hpp"
 

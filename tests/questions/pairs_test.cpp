@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "questions/try/suite.hpp"
+#include "questions/tests/list.hpp"
 #include "runner/load.hpp"
 #include "search/generate.hpp"
 
@@ -37,7 +37,7 @@ TEST_F(PairsOfSteps, ComeOnceEach_InAnOrderThatFollowsFromTheSeed) {
 TEST_F(PairsOfSteps, FollowTheMeasuredTimes_AndEndWithALostChangeAndADeath) {
   std::size_t pairs = 0;
   for (std::uint64_t run = 0; run < 60; ++run) {
-    const Row row = drawn_row(subject_, menu_, search::seed_of_run(1, run));
+    const questions::Test row = generated_test(subject_, menu_, search::seed_of_run(1, run));
     const std::vector<search::Step>& steps = row.test.steps;
     for (const search::DrawnPair& pair : row.test.pairs) {
       const auto first = std::ranges::find(steps, pair.first, &search::Step::name);

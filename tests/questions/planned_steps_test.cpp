@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "questions/try/suite.hpp"
+#include "questions/tests/list.hpp"
 #include "runner/load.hpp"
 #include "scenario/groups.hpp"
 #include "tests/questions/searching.hpp"
@@ -39,7 +39,7 @@ members = {{ log = 'up (.+)', gone = 'down (.+)' }}
   }
 
   static Scenario fixed_test(const std::string& name, const Subject& subject, std::uint64_t seed = 1) {
-    return scenario_of(row_named(name, subject, seed), subject);
+    return scenario_of(test_named(name, subject, seed), subject);
   }
 
   static Nodes nodes_of(const Fault& fault, const Scenario& scenario) {

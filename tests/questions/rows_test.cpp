@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-#include "questions/try/suite.hpp"
+#include "questions/tests/list.hpp"
 #include "runner/load.hpp"
 #include "search/deaths.hpp"
 #include "search/generate.hpp"
@@ -19,13 +19,13 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-std::vector<Row> drawn_rows(const Subject& subject, std::uint64_t count,
-                            const search::Traffic& traffic = {}) {
+std::vector<questions::Test> drawn_rows(const Subject& subject, std::uint64_t count,
+                                        const search::Traffic& traffic = {}) {
   const search::Menu menu = menu_of(subject, traffic);
-  std::vector<Row> rows;
+  std::vector<questions::Test> rows;
   rows.reserve(count);
   for (std::uint64_t number = 0; number < count; ++number)
-    rows.push_back(drawn_row(subject, menu, search::seed_of_run(1, number)));
+    rows.push_back(generated_test(subject, menu, search::seed_of_run(1, number)));
   return rows;
 }
 
@@ -37,9 +37,9 @@ Subject described(const std::string& keys) {
       "server", {}));
 }
 
-std::string all_steps_of(const std::vector<Row>& rows) {
+std::string all_steps_of(const std::vector<questions::Test>& rows) {
   std::string all;
-  for (const Row& row : rows) all += search::TestCase{.steps = row.test.steps}.toml();
+  for (const questions::Test& row : rows) all += search::TestCase{.steps = row.test.steps}.toml();
   return all;
 }
 
@@ -59,10 +59,10 @@ TEST(DrawnRows, OfAMaelstromProgramAreValidAndHeal) {
   for (NodeId variant = 0; variant < 6; ++variant) {
     const Subject subject = {"./node", variant == 5 ? "g-counter" : "broadcast",
                              variant < 3 ? std::optional(variant + 1) : std::nullopt, variant % 2 == 0};
-    for (const Row& row : drawn_rows(subject, testing::kSlowBuild ? 36 : 150)) {
+    for (const questions::Test& row : drawn_rows(subject, testing::kSlowBuild ? 36 : 150)) {
       expect_that_it_heals(scenario_of(row, subject), subject.crash);
       EXPECT_EQ(row.test.nodes, subject.nodes.value_or(std::max<NodeId>(row.test.nodes, 2)));
-      expect_that_it_heals(scenario_of(row_named(kMixed, subject, row.test.seed), subject), subject.crash);
+      expect_that_it_heals(scenario_of(test_named(kMixed, subject, row.test.seed), subject), subject.crash);
     }
   }
 }
@@ -73,14 +73,14 @@ TEST(AllRows, LeaveOneNodeOfAGroupThatOthersWaitFor) {
     const Subject subject =
         described(std::string("after = 'broker'\n[[nodes.group]]\nname = 'broker'\nnodes = ") + written +
                   "\n[cluster]\nnodes = 5\n");
-    std::vector<Row> rows = drawn_rows(subject, 100);
+    std::vector<questions::Test> rows = drawn_rows(subject, 100);
     for (std::uint64_t seed = 1; seed <= 10; ++seed)
-      for (const Row& row : fixed_rows(subject, seed)) {
+      for (const questions::Test& row : fixed_tests(subject, seed)) {
         if (row.why_not.empty()) rows.push_back(row);
         EXPECT_TRUE(row.why_not.empty() || row.name == "lost name") << row.name << ": " << row.why_not;
       }
     std::set<NodeId> victims;
-    for (const Row& row : rows) {
+    for (const questions::Test& row : rows) {
       const std::set<NodeId> dead = search::deaths_in(row.test);
       EXPECT_FALSE(std::ranges::includes(dead, brokers)) << row.name << row.test.toml();
       victims.insert(dead.begin(), dead.end());
@@ -93,7 +93,7 @@ TEST(DrawnRows, GetWiderTheLongerTheSearchGoesOn) {
   std::set<NodeId> nodes;
   std::set<std::uint64_t> writes;
   std::set<Duration> lengths;
-  for (const Row& row : drawn_rows({"./node", "broadcast"}, 600)) {
+  for (const questions::Test& row : drawn_rows({"./node", "broadcast"}, 600)) {
     nodes.insert(row.test.nodes);
     writes.insert(row.test.versions);
     for (const search::Step& step : row.test.steps) lengths.insert(step.length().value_or(kSecond));
@@ -109,13 +109,14 @@ TEST(DrawnRows, GetWiderTheLongerTheSearchGoesOn) {
 
 TEST(DrawnRows, TakeTheGreatestSeed) {
   const Subject subject = {"./node", "g-set"};
-  EXPECT_NO_THROW(scenario_of(row_named(kSearch, subject, search::seed_of_run(INT64_MAX, 999'999)), subject));
+  EXPECT_NO_THROW(
+      scenario_of(test_named(kSearch, subject, search::seed_of_run(INT64_MAX, 999'999)), subject));
 }
 
 TEST(DrawnRows, OfAServerHaveEveryKindAndEveryAim) {
   Subject subject = described("write = { run = 'put {version}' }\nread = { log = 'got (.+)' }\n");
   subject.crash = true;
-  const std::vector<Row> rows = drawn_rows(subject, 60, {{7946}, {80, 7946}, 0});
+  const std::vector<questions::Test> rows = drawn_rows(subject, 60, {{7946}, {80, 7946}, 0});
   const std::string all = all_steps_of(rows);
   for (const faults::Kind& kind : faults::kinds())
     if (!kind.drawings.empty()) {
@@ -130,13 +131,13 @@ TEST(DrawnRows, OfAServerHaveEveryKindAndEveryAim) {
            step.get<scenario::Selector>("nodes") == scenario::Selector();
   };
   EXPECT_TRUE(std::ranges::any_of(
-      rows, [&](const Row& row) { return std::ranges::any_of(row.test.steps, hits_all_nodes); }));
+      rows, [&](const questions::Test& row) { return std::ranges::any_of(row.test.steps, hits_all_nodes); }));
 }
 
 TEST(DrawnRows, OfAServerAreValidAndDelayWhatANodeSentBeforeItsRestart) {
   const Subject subject = described("");
   int outlasting = 0;
-  for (const Row& row : drawn_rows(subject, testing::kSlowBuild ? 40 : 200, {{7946}, {7946}})) {
+  for (const questions::Test& row : drawn_rows(subject, testing::kSlowBuild ? 40 : 200, {{7946}, {7946}})) {
     EXPECT_NO_THROW(scenario_of(row, subject)) << row.test.seed;
     for (const search::Step& delay : row.test.steps) {
       if (!delay.name.starts_with("last words")) continue;
@@ -153,7 +154,7 @@ TEST(DrawnRows, OfAServerAreValidAndDelayWhatANodeSentBeforeItsRestart) {
 }
 
 TEST(DrawnRows, DestroyFewerThanHalfOfTheNodesAndNeverTheOnlyContact) {
-  for (const Row& row : drawn_rows(described("env.SEED = '{first}'\n"), 100)) {
+  for (const questions::Test& row : drawn_rows(described("env.SEED = '{first}'\n"), 100)) {
     NodeId destroyed = 0;
     for (const search::Step& step : row.test.steps)
       if (step.drawing != nullptr && step.drawing->place == faults::Drawing::Place::destruction) {
@@ -169,17 +170,18 @@ TEST(DrawnRows, LackWhatTheDescriptionLeavesOut) {
   const Subject subject = described("[search]\nwithout = ['power-off']\ndestroys = 0\n");
   const std::string all = all_steps_of(drawn_rows(subject, 40));
   for (const char* part : {"power-off", "\"leave", "\"death", "wipe"}) EXPECT_THAT(all, Not(HasSubstr(part)));
-  EXPECT_THAT(row_named("dead machine", subject, 1).why_not, HasSubstr("\"without\""));
-  EXPECT_THAT(row_named("dead node", subject, 1).why_not, HasSubstr("\"destroys\""));
-  EXPECT_THAT(row_named("empty folder", described("[search]\ndestroys = 0\n"), 1).why_not,
+  EXPECT_THAT(test_named("dead machine", subject, 1).why_not, HasSubstr("\"without\""));
+  EXPECT_THAT(test_named("dead node", subject, 1).why_not, HasSubstr("\"destroys\""));
+  EXPECT_THAT(test_named("empty folder", described("[search]\ndestroys = 0\n"), 1).why_not,
               HasSubstr("\"destroys\""));
-  EXPECT_EQ(row_named("seed restart", subject, 1).why_not, "");
+  EXPECT_EQ(test_named("seed restart", subject, 1).why_not, "");
 }
 
 TEST(FixedRows, FitEveryClusterSize) {
   for (const NodeId nodes : {1U, 2U, 3U, 4U, 25U}) {
     const Subject subject = {"./node", "broadcast", nodes, true};
-    for (const Row& row : fixed_rows(subject, 1)) EXPECT_EQ(scenario_of(row, subject).cluster.nodes, nodes);
+    for (const questions::Test& row : fixed_tests(subject, 1))
+      EXPECT_EQ(scenario_of(row, subject).cluster.nodes, nodes);
   }
 }
 

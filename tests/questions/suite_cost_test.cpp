@@ -1,4 +1,4 @@
-#include "questions/try/suite_cost.hpp"
+#include "questions/tests/suite_cost.hpp"
 
 #include <gtest/gtest.h>
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "questions/regression.hpp"
+#include "questions/tests/list.hpp"
 #include "questions/try/confirm.hpp"
-#include "questions/try/suite.hpp"
 #include "runner/load.hpp"
 #include "tests/questions/searching.hpp"
 
@@ -107,7 +107,7 @@ TEST_F(TrueConclusions, TheWaitOfAControlRunIsNoRecovery_ButTheSavedScenarioHasI
   });
   Confirmer confirmer(runner, plan_.subject, runner::nobody(), true);
   const Confirmed run =
-      confirmer.test(row_named("empty folder", plan_.subject, 1), Purpose::fixed_test).value();
+      confirmer.test(test_named("empty folder", plan_.subject, 1), Purpose::fixed_test).value();
   EXPECT_EQ(run.end, Confirmed::End::passes);
   EXPECT_FALSE(run.waited);
   EXPECT_EQ(run.row.quiet(), 4 * kMinute);

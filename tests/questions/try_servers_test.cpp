@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "questions/tests/list.hpp"
 #include "questions/try/coverage.hpp"
-#include "questions/try/suite.hpp"
 #include "questions/try/try.hpp"
 #include "runner/load.hpp"
 #include "search/generate.hpp"
@@ -127,11 +127,11 @@ TEST_F(TryServers, EveryRunIsAValidScenarioWithoutAWordOfMaelstrom) {
       subject.crash = variant % 2 == 1 && !is_one;
       subject.from = variant > 1 && !is_one ? "old" : "";
       subject.nodes = variant == 3 ? std::optional<NodeId>(1) : std::nullopt;
-      std::vector<Row> all = fixed_rows(subject, 7);
+      std::vector<questions::Test> all = fixed_tests(subject, 7);
       const search::Menu menu = menu_of(subject, {{80}, {80, 81}});
       for (std::uint64_t round = 0; round < 24; ++round)
-        all.push_back(drawn_row(subject, menu, search::seed_of_run(7, round)));
-      for (const Row& row : all) {
+        all.push_back(generated_test(subject, menu, search::seed_of_run(7, round)));
+      for (const questions::Test& row : all) {
         EXPECT_NO_THROW(scenario_of(row, subject)) << toml_of(row, subject);
         EXPECT_THAT(toml_of(row, subject), Not(HasSubstr("maelstrom")));
         const bool kills = std::ranges::count(row.test.steps, "kill", &search::Step::kind) > 0;
@@ -341,13 +341,13 @@ TEST_F(TryServers, TheSearchOfTwoReleasesMixesUpgradesAndGoesBack) {
   const Subject subject = {.command = "new", .workload = "broadcast", .from = "old"};
   std::set<std::string> seen;
   for (std::uint64_t round = 0; round < 33; ++round) {
-    const Scenario run = scenario_of(row_named(kSearch, subject, search::seed_of_run(1, round)), subject);
+    const Scenario run = scenario_of(test_named(kSearch, subject, search::seed_of_run(1, round)), subject);
     EXPECT_EQ(releases_in(run).size(), 2);
     const auto roll = std::ranges::find(run.faults, "upgrade", &scenario::Fault::kind);
     seen.insert(roll == run.faults.end() ? "stays" : "to " + roll->get<std::string>("command"));
   }
   EXPECT_THAT(seen, ::testing::ElementsAre("stays", "to new", "to old"));
-  EXPECT_THROW(row_named("upgrade", {"new", "broadcast"}, 1), InputError);
+  EXPECT_THROW(test_named("upgrade", {"new", "broadcast"}, 1), InputError);
 }
 
 }  // namespace

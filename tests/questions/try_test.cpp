@@ -12,7 +12,7 @@
 
 #include "base/errors.hpp"
 #include "base/units.hpp"
-#include "questions/try/suite.hpp"
+#include "questions/tests/list.hpp"
 #include "runner/load.hpp"
 #include "search/generate.hpp"
 #include "tests/questions/searching.hpp"
@@ -104,7 +104,7 @@ TEST_F(Try, SaysHowLongAPartitionMustBe) {
     EXPECT_EQ(trial.example().thresholds.back() == "that is no more than Maelstrom can do",
               most < 20 * kSecond);
     EXPECT_GE(failure.waited, 300 * kSecond);
-    const Row again = row_named(failure.row.name, plan_.subject, failure.row.test.seed);
+    const questions::Test again = test_named(failure.row.name, plan_.subject, failure.row.test.seed);
     EXPECT_EQ(toml_of(again, plan_.subject), toml_of(failure.row, plan_.subject))
         << "the seed repeats the run";
     EXPECT_GE(runner::load_text(failure.smallest.value().toml, "it", {}).clients.quiet, failure.waited);

@@ -26,7 +26,8 @@
 #include "describing/compose_draft.hpp"
 #include "describing/draft.hpp"
 #include "engine/protocol/protocols.hpp"
-#include "questions/try/suite.hpp"
+#include "questions/tests/list.hpp"
+#include "questions/tests/standard.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "scenario/load.hpp"
@@ -162,7 +163,11 @@ Drafted text_for_program(const InitOptions& options) {
     const std::optional<Probed> probed = probe_subject(command, options.subject);
     if (!probed) throw runner::Interrupted();
     const std::string row = options.row.empty() ? "loss" : options.row;
-    questions::Row written = questions::row_named(row, probed->subject, options.seed);
+    runner::LocalRunner runner(1);
+    questions::Test written =
+        questions::entry_of(row).servers == questions::UsedBy::standard
+            ? questions::standard_test(runner, probed->subject, options.seed, row, progress_line())
+            : questions::test_named(row, probed->subject, options.seed);
     written.test.is_timed |= probed->subject.is_polled();  // for check and compare
     if (options.row.empty()) return {questions::toml_of(written, probed->subject), ""};
     return {TestFiles(command, probed->subject).text_of(written, place_of(options.name)), ""};
@@ -241,10 +246,10 @@ void add_init(CLI::App& app, int&) {
       ->transform(CLI::IsMember(presets, CLI::ignore_case).description(""))
       ->excludes(node);
   std::vector<std::string> rows = {kStandard};
-  for (const questions::ListedTest& test : questions::listed_tests()) rows.push_back(test.name);
+  for (const questions::TestEntry& test : questions::all_tests()) rows.emplace_back(test.name);
   command
       .add_option("--with", options->row,
-                  "Which test of `try` to write, such as partition; `list tests` shows all. With standard, "
+                  "Which test to write, such as partition; `list tests` shows all. With standard, "
                   "write a folder of scenarios for `check`")
       ->type_name("TEST")
       ->transform(CLI::IsMember(rows, CLI::ignore_case).description(""))

@@ -17,7 +17,7 @@
 #include "engine/protocol/protocols.hpp"
 #include "faults/kinds.hpp"
 #include "programs/checks/kinds.hpp"
-#include "questions/try/suite.hpp"
+#include "questions/tests/list.hpp"
 #include "results/report/check.hpp"
 #include "results/report/comparison.hpp"
 #include "results/report/layout.hpp"
@@ -184,30 +184,37 @@ void list_metrics() {
 }
 
 void list_tests() {
-  report::Table table({{"test", Align::left}, {"programs", Align::left}, {"what happens", Align::left}});
+  report::Table table({{"test", Align::left},
+                       {"programs", Align::left},
+                       {"used by", Align::left},
+                       {"what happens", Align::left}});
   for (const questions::ListedTest& test : questions::listed_tests()) {
     const std::string_view plain = report::plain_name_of_test(test.name);
     std::string name = test.name;
-    const auto add = [&](const char* programs, const std::string& about) {
+    const questions::TestEntry& entry = questions::entry_of(test.name);
+    const auto add = [&](const char* programs, questions::UsedBy use, const std::string& about) {
+      constexpr std::array kUses = {"", "try", "standard", "try, standard"};
       if (!about.empty())
-        table.add({std::exchange(name, ""), programs,
+        table.add({std::exchange(name, ""), programs, kUses.at(static_cast<std::size_t>(use)),
                    plain.empty() ? about : fmt::format("({}) {}", plain, about)});
     };
-    if (test.for_servers == test.for_maelstrom) {
-      add("all", test.for_servers);
+    if (test.for_servers == test.for_maelstrom && entry.servers == entry.maelstrom) {
+      add("all", entry.servers, test.for_servers);
     } else {
-      add("servers", test.for_servers);
-      add("Maelstrom", test.for_maelstrom);
+      add("servers", entry.servers, test.for_servers);
+      add("Maelstrom", entry.maelstrom, test.for_maelstrom);
     }
   }
   const Outputs out;
-  out.say(table.text("", out.style().width) + '\n' +
-          report::wrapped("`try` runs only the tests that fit a program. Some need four nodes, \"members\", "
-                          "roles or actions in "
-                          "[nodes]. The tests of two releases need --from, and the crashes of Maelstrom "
-                          "programs need --crash.",
-                          0, out.style().width) +
-          '\n');
+  out.say(
+      table.text("", out.style().width) + '\n' +
+      report::wrapped("`init --with NAME` writes any test, and `init --with standard` the standard suite. "
+                      "`try` runs only the tests that fit a program. Some need four nodes, \"members\", "
+                      "roles or actions in "
+                      "[nodes]. The tests of two releases need --from, and the crashes of Maelstrom "
+                      "programs need --crash.",
+                      0, out.style().width) +
+      '\n');
 }
 
 /// What each command that writes results can write.
@@ -261,7 +268,7 @@ void add_list(CLI::App& app, int&) {
   command.add_subcommand("metrics", "All metrics that expectations may name")->callback(list_metrics);
   command.add_subcommand("checks", "The checks of programs, and whether each fails or warns")
       ->callback(list_checks);
-  command.add_subcommand("tests", "The tests that `try` runs, for --only")->callback(list_tests);
+  command.add_subcommand("tests", "The tests of `try` and of the standard suite")->callback(list_tests);
   command
       .add_subcommand("protocols", "Gossip protocols, with parameters, what they promise, and their sources")
       ->callback(list_protocols);

@@ -21,7 +21,7 @@
 #include "cli/shards/shards.hpp"
 #include "cli/try/subject.hpp"
 #include "cli/try/try_printer.hpp"
-#include "questions/try/profile.hpp"
+#include "questions/tests/profile.hpp"
 #include "questions/try/try.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"

@@ -21,7 +21,7 @@
 #include "cli/try/old_description.hpp"
 #include "programs/maelstrom/probe.hpp"
 #include "programs/workload/kinds.hpp"
-#include "questions/try/profile.hpp"
+#include "questions/tests/profile.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "scenario/placeholders.hpp"

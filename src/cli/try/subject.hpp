@@ -11,7 +11,7 @@
 #include "base/errors.hpp"
 #include "base/ids.hpp"
 #include "programs/drafting/first_look.hpp"
-#include "questions/try/row.hpp"
+#include "questions/tests/test.hpp"
 
 namespace hearsay::cli {
 

@@ -17,9 +17,9 @@
 #include "cli/print.hpp"
 #include "cli/try/described.hpp"
 #include "questions/extension.hpp"
-#include "questions/try/standard.hpp"
-#include "questions/try/suite.hpp"
-#include "questions/try/suite_cost.hpp"
+#include "questions/tests/list.hpp"
+#include "questions/tests/standard.hpp"
+#include "questions/tests/suite_cost.hpp"
 #include "results/report/layout.hpp"
 #include "results/report/table.hpp"
 #include "runner/interrupt.hpp"
@@ -30,7 +30,7 @@
 namespace hearsay::cli {
 namespace {
 
-std::string file_of_test(const questions::Row& row) {
+std::string file_of_test(const questions::Test& row) {
   std::string name = row.name;
   std::ranges::replace(name, ' ', '-');
   return name + ".toml";
@@ -129,7 +129,7 @@ TestFiles::TestFiles(const std::string& command, const questions::Subject& subje
   if (!name_.empty()) description_ = load({name_}, std::vector<std::string>()).front();
 }
 
-std::string TestFiles::text_of(const questions::Row& row, const std::filesystem::path& path) const {
+std::string TestFiles::text_of(const questions::Test& row, const std::filesystem::path& path) const {
   std::string whole = questions::toml_of(row, subject_);
   if (!description_) return whole;
   const bool is_absolute = name_.starts_with('/');
@@ -149,7 +149,7 @@ std::string TestFiles::text_of(const questions::Row& row, const std::filesystem:
 }
 
 void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::uint64_t seed) const {
-  for (const questions::Row& row : questions::standard_rows(subject_, seed))
+  for (const questions::Test& row : questions::standard_tests(subject_, seed))
     NewFiles::need_free(folder / file_of_test(row));
   NewFiles files;
   files.make_folder(folder);

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "questions/try/row.hpp"
+#include "questions/tests/test.hpp"
 
 namespace hearsay::cli {
 
@@ -16,7 +16,7 @@ class TestFiles {
   TestFiles(const std::string& command, const questions::Subject& subject);
 
   /// `path` is where the file will be. It is empty if that is not known.
-  std::string text_of(const questions::Row& row, const std::filesystem::path& path) const;
+  std::string text_of(const questions::Test& row, const std::filesystem::path& path) const;
 
   /// Measures the program, writes the standard suite, and tells what to do next. It replaces no file, and
   /// writes all files or none.

@@ -13,7 +13,7 @@
 #include "cli/output/kept_run.hpp"
 #include "cli/shards/shards.hpp"
 #include "cli/try/subject.hpp"
-#include "questions/try/row.hpp"
+#include "questions/tests/test.hpp"
 #include "runner/local.hpp"
 
 namespace hearsay::cli {

@@ -21,8 +21,8 @@
 #include "cli/try/described.hpp"
 #include "faults/kinds.hpp"
 #include "programs/images/image.hpp"
-#include "questions/try/profile.hpp"
-#include "questions/try/suite.hpp"
+#include "questions/tests/list.hpp"
+#include "questions/tests/profile.hpp"
 #include "results/report/layout.hpp"
 #include "results/report/table.hpp"
 #include "runner/interrupt.hpp"
@@ -54,7 +54,7 @@ void TryPrinter::save_part() try {
   complain(fmt::format("{}\n", error.what()));
 }
 
-void TryPrinter::found(const record::Item& bug, const questions::Row& row, record::Example& example) {
+void TryPrinter::found(const record::Item& bug, const questions::Test& row, record::Example& example) {
   if (example.scenario.empty()) return;
   if (bug.of == record::Item::Of::warning && row.name == questions::kShrinking)
     example.repeat = command_to_repeat(row);  // A search for a warning shrinks nothing.
@@ -117,16 +117,16 @@ void tell_heading(const std::string& command, const Probed& probed, const TryOpt
 }
 
 /// Returns how many runs this shard has drawn when it has judged the row.
-std::uint64_t TryPrinter::rounds_until(const questions::Row& row) const {
+std::uint64_t TryPrinter::rounds_until(const questions::Test& row) const {
   return row.name == questions::kSearch ? search::number_of_run(row.test.seed) / record_.identity.shards + 1
                                         : part_.rounds;
 }
 
 /// A command that writes the scenario of a fixed row, and runs it. The search draws from what it has seen of
 /// the program, so only `try` itself repeats one of its runs.
-std::string TryPrinter::command_to_repeat(const questions::Row& row) const {
+std::string TryPrinter::command_to_repeat(const questions::Test& row) const {
   if (!row.is_fixed()) return command_of_search(rounds_until(row));
-  const questions::Row written = questions::row_named(row.name, subject_, row.test.seed);
+  const questions::Test written = questions::test_named(row.name, subject_, row.test.seed);
   std::string with = shell_word(row.name) + options_.subject.options();
   if (subject_.crash && row.name != "crash") with += " --crash";
   if (row.test.seed != 1) with += fmt::format(" --seed {}", row.test.seed);

@@ -36,7 +36,7 @@ class TryPrinter final : public questions::TryListener {
  private:
   void advanced(double share) override { heartbeat_.advance(share); }
   void shrinks(double share) override { heartbeat_.advance_aside(share); }
-  void found(const record::Item& bug, const questions::Row& row, record::Example& example) override;
+  void found(const record::Item& bug, const questions::Test& row, record::Example& example) override;
   void recorded(bool has_news) override;
   void progress(const std::string& line) override;
   void takes_long(const std::string& sentence) override;
@@ -46,9 +46,9 @@ class TryPrinter final : public questions::TryListener {
   bool saves_a_part() const { return options_.shards.shard && options_.warning.empty(); }
   void save_part();
   void print_new(const std::vector<record::Line>& lines);
-  std::uint64_t rounds_until(const questions::Row& row) const;
+  std::uint64_t rounds_until(const questions::Test& row) const;
   std::string command_to_keep(const record::Example& failure) const;
-  std::string command_to_repeat(const questions::Row& row) const;
+  std::string command_to_repeat(const questions::Test& row) const;
   std::string command_of_search(std::optional<std::uint64_t> rounds, const std::string& warning = "") const;
 
   const TryOptions& options_;

@@ -32,7 +32,7 @@ void give_needed_quiet(Confirmed& run) {
 
 }  // namespace
 
-std::optional<Confirmed> Confirmer::confirm(const Row& row, RunRequest request, TestResult first) {
+std::optional<Confirmed> Confirmer::confirm(const Test& row, RunRequest request, TestResult first) {
   std::optional<TestResult> result = std::move(first);
   if (const measure::Waits& waits = result->found().waits;
       (waits.is_short || waits.has_short_round) && has_news(*result)) {
@@ -78,12 +78,12 @@ RunRequest Confirmer::request_for(Purpose purpose, programs::RunEnding ending) c
   return {.purpose = purpose, .ending = ending, .has_short_hangs = subject_.server() && !computes_long_};
 }
 
-std::optional<TestResult> Confirmer::run(const Row& row, const RunRequest& request) {
+std::optional<TestResult> Confirmer::run(const Test& row, const RunRequest& request) {
   return run(row, request, {});
 }
 
 /// A `follow_up` asks about the run of `request`, and inherits from it.
-std::optional<TestResult> Confirmer::run(const Row& row, const RunRequest& request,
+std::optional<TestResult> Confirmer::run(const Test& row, const RunRequest& request,
                                          const std::optional<RunRequest>& follow_up) {
   runner::Job job = {programs::prepare(scenario_of(row, subject_), request)};
   if (follow_up) job.scenario = programs::prepare(std::move(job.scenario), *follow_up);
@@ -93,7 +93,7 @@ std::optional<TestResult> Confirmer::run(const Row& row, const RunRequest& reque
   return outcome == nullptr ? std::nullopt : std::optional(TestResult(row, subject_, *outcome));
 }
 
-std::optional<Confirmed> Confirmer::test(const Row& row, Purpose purpose) {
+std::optional<Confirmed> Confirmer::test(const Test& row, Purpose purpose) {
   std::optional<TestResult> first = run(row, request_for(purpose));
   return first ? confirm(row, request_for(purpose), *std::move(first)) : std::nullopt;
 }
@@ -101,13 +101,14 @@ std::optional<Confirmed> Confirmer::test(const Row& row, Purpose purpose) {
 // ---- Hangs.
 
 /// If it has to run the row again, `request` becomes that of the new run.
-std::optional<TestResult> Confirmer::with_true_hangs(const Row& row, RunRequest& request, TestResult result) {
+std::optional<TestResult> Confirmer::with_true_hangs(const Test& row, RunRequest& request,
+                                                     TestResult result) {
   if (are_hangs_true(row, request, result)) return result;
   request = request_for(request.purpose == Purpose::generated ? Purpose::full_ending : request.purpose);
   return runner_.interrupted() ? std::nullopt : run(row, request);
 }
 
-bool Confirmer::are_hangs_true(const Row& row, const RunRequest& request, const TestResult& result) {
+bool Confirmer::are_hangs_true(const Test& row, const RunRequest& request, const TestResult& result) {
   for (const verdict::Failure& bug : result.bugs) {
     if (!request.has_short_hangs || !bug.is_hang() || true_hangs_.contains(bug.signature())) continue;
     runner::ProgressLine line(listener_);
@@ -141,7 +142,7 @@ bool Confirmer::needs_longer_wait(const Confirmed& run) const {
 void Confirmer::wait_longer(const RunRequest& request, Confirmed& confirmed) {
   runner::ProgressLine line(listener_);
   line.say(confirmed.row.name + ": waiting longer");
-  Row row = confirmed.row;
+  Test row = confirmed.row;
   Memory::Loan loan(memory_);
   checks::Patience patience(row.busy_until(),
                             {row.quiet(), confirmed.result.found().work, confirmed.result.lacking()},

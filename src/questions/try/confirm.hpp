@@ -21,8 +21,8 @@
 
 #include "programs/purpose.hpp"
 #include "questions/shrink/shrink.hpp"
+#include "questions/tests/test.hpp"
 #include "questions/try/memory.hpp"
-#include "questions/try/row.hpp"
 #include "runner/runner.hpp"
 
 namespace hearsay::questions {
@@ -40,7 +40,7 @@ struct Confirmed {
   };
 
   End end;
-  Row row;            ///< This row reproduces the result under plain `run`.
+  Test row;           ///< This row reproduces the result under plain `run`.
   TestResult result;  ///< It comes from the run that decided.
   TestResult before_wait;
   std::optional<measure::Overtime> waited = {};  ///< It is empty if there was no longer wait.
@@ -57,13 +57,13 @@ class Confirmer {
 
   /// `first` is the result of the row under `request`. Returns nothing if a run that had to replace it could
   /// not start, or was interrupted.
-  std::optional<Confirmed> confirm(const Row& row, RunRequest request, TestResult first);
+  std::optional<Confirmed> confirm(const Test& row, RunRequest request, TestResult first);
 
   /// Runs a row now, and confirms nothing. Returns nothing if it could not run, or was interrupted.
-  std::optional<TestResult> run(const Row& row, const RunRequest& request);
+  std::optional<TestResult> run(const Test& row, const RunRequest& request);
 
   /// Does both.
-  std::optional<Confirmed> test(const Row& row, Purpose purpose);
+  std::optional<Confirmed> test(const Test& row, Purpose purpose);
 
   // ---- The lessons.
 
@@ -84,10 +84,10 @@ class Confirmer {
   ShrinkLessons lessons_for(const std::string& stem) const;
 
  private:
-  std::optional<TestResult> run(const Row& row, const RunRequest& request,
+  std::optional<TestResult> run(const Test& row, const RunRequest& request,
                                 const std::optional<RunRequest>& follow_up);
-  std::optional<TestResult> with_true_hangs(const Row& row, RunRequest& request, TestResult result);
-  bool are_hangs_true(const Row& row, const RunRequest& request, const TestResult& result);
+  std::optional<TestResult> with_true_hangs(const Test& row, RunRequest& request, TestResult result);
+  bool are_hangs_true(const Test& row, const RunRequest& request, const TestResult& result);
   bool has_news(const TestResult& result) const;
   bool needs_longer_wait(const Confirmed& run) const;
   void wait_longer(const RunRequest& request, Confirmed& run);

@@ -12,7 +12,7 @@
 #include "faults/kinds.hpp"
 #include "programs/checks/bounds.hpp"
 #include "programs/checks/kinds.hpp"
-#include "questions/try/profile.hpp"
+#include "questions/tests/profile.hpp"
 #include "questions/try/row_text.hpp"
 #include "results/verdict/caveats.hpp"
 #include "scenario/groups.hpp"
@@ -170,7 +170,7 @@ void want_faults_of(const search::Menu& menu, Recorder& recorder) {
   }
 }
 
-void note_coverage(const Row& row, const TestResult& result, const Subject& subject, Recorder& recorder) {
+void note_coverage(const Test& row, const TestResult& result, const Subject& subject, Recorder& recorder) {
   record::Facts& facts = recorder.facts();
   facts.runs = 1;
   facts.fallen = result.found().has_fallen ? 1 : 0;
@@ -222,7 +222,7 @@ void note_survival(const TestResult& result, record::Facts& facts) {
   }
 }
 
-std::set<record::Item> faults_to_survive(const Row& row) {
+std::set<record::Item> faults_to_survive(const Test& row) {
   std::set<record::Item> all;
   for (const search::Step& step : row.test.steps)
     all.insert(step.effect == faults::Effect::drops && drops_messages(step.kind)
@@ -232,7 +232,7 @@ std::set<record::Item> faults_to_survive(const Row& row) {
 }
 
 record::Reach reach_of(const Confirmed& run) {
-  const Row& row = run.row;
+  const Test& row = run.row;
   const measure::Outcome& outcome = run.result.outcome;
   record::Reach reach = {.least_nodes = row.test.nodes,
                          .most_nodes = row.test.nodes,

@@ -20,7 +20,7 @@ void want_faults_of(const search::Menu& menu, Recorder& recorder);
 
 /// Counts the present run, and its checks that judged. Its faults count only if it judged a cluster after
 /// them.
-void note_coverage(const Row& row, const TestResult& result, const Subject& subject, Recorder& recorder);
+void note_coverage(const Test& row, const TestResult& result, const Subject& subject, Recorder& recorder);
 
 /// Returns the name under which the runs of the check of a failure are counted. It may be empty.
 std::string check_of(const measure::Finding& finding);
@@ -29,7 +29,7 @@ std::string check_of(const measure::Finding& finding);
 void note_survival(const TestResult& result, record::Facts& facts);
 
 /// Returns what other runs must have survived so that this row may stay without a verdict.
-std::set<record::Item> faults_to_survive(const Row& row);
+std::set<record::Item> faults_to_survive(const Test& row);
 
 record::Reach reach_of(const Confirmed& run);
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/units.hpp"
+#include "questions/tests/profile.hpp"
 #include "questions/try/one_bug.hpp"
-#include "questions/try/profile.hpp"
 #include "questions/try/row_text.hpp"
 #include "runner/progress.hpp"
 #include "scenario/fault_writer.hpp"
@@ -119,7 +119,7 @@ bool join_earlier_failure(Tester& tester, Counterexample& failure) {
 
 /// Whether a program may fail this candidate by design: it has fewer nodes than the program may need, or too
 /// few are left of them.
-bool may_be_too_small(const search::TestCase& candidate, const Row& failed, const Subject& subject) {
+bool may_be_too_small(const search::TestCase& candidate, const Test& failed, const Subject& subject) {
   constexpr NodeId kLeastServers = 3;
   const auto destroys = [](const search::Step& step) {
     return step.is_death() || (step.has("state") && step.is("state", "wipe"));
@@ -132,11 +132,11 @@ bool may_be_too_small(const search::TestCase& candidate, const Row& failed, cons
 /// Runs a candidate as a test of its own, and notes the failures that it still shows.
 /// The smallest run has had a full ending and the longer wait, so it need not run again.
 void test_other_failure(Tester& tester, const OtherFailure& other, const Counterexample& shrunk) {
-  const Row& failed = shrunk.row;
+  const Test& failed = shrunk.row;
   const bool has_run = shrunk.waited && shows(shrunk, other.signature);
   if (tester.recorder.has({record::Item::Of::failure, other.signature})) return;
-  Row row = {std::string(kShrinking), "A run that `hearsay try` has made while it shrank another failure.",
-             has_run ? shrunk.smallest.value().test : other.test};
+  Test row = {std::string(kShrinking), "A run that `hearsay try` has made while it shrank another failure.",
+              has_run ? shrunk.smallest.value().test : other.test};
   row.has_two_releases = failed.has_two_releases;
   row.test.quiet = failed.test.quiet;
   row.test.expectations = failed.test.expectations;
@@ -180,7 +180,7 @@ void examine(runner::Runner& runner, const Subject& subject, Counterexample& fai
              const ShrinkLessons& lessons) {
   constexpr std::uint64_t kWorkToWaitAgain = 8'000;
   const std::uint64_t kept_for_report = work / 8;
-  Row row = failure.row;
+  Test row = failure.row;
   row.test.quiet = row.quiet();
   if (failure.waited && !subject.server()) row.test.is_timed = false;  // else only the timed run may fail
   row.test.budget = 2 * failure.work + kWorkToWaitAgain;

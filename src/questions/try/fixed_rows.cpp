@@ -18,11 +18,11 @@
 #include "programs/checks/bounds.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/signature.hpp"
+#include "questions/tests/list.hpp"
+#include "questions/tests/profile.hpp"
+#include "questions/tests/releases.hpp"
 #include "questions/try/coverage.hpp"
-#include "questions/try/profile.hpp"
-#include "questions/try/releases.hpp"
 #include "questions/try/row_text.hpp"
-#include "questions/try/suite.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -31,7 +31,7 @@ using TestEnd = record::Test::End;
 
 /// Whether the nodes sent messages, but the faults hit none. The extra rows are long, and their faults may
 /// repeat: they cannot be aimed.
-bool misses(const Row& row, const TestResult& result) {
+bool misses(const Test& row, const TestResult& result) {
   const std::vector<measure::Evidence>& faults = result.outcome.faults;
   return !row.is_extra && !row.test.steps.empty() && result.is_judged() && result.outcome.messages.sent > 0 &&
          std::ranges::none_of(faults, [](const measure::Evidence& fault) { return fault.hit > 0; });
@@ -39,7 +39,7 @@ bool misses(const Row& row, const TestResult& result) {
 
 /// Whether the row shows nothing, only because the server takes longer to miss a node than the fault lasts.
 /// A quick restart among writes is meant to go unnoticed.
-bool is_too_short(const Row& row, const TestResult& result) {
+bool is_too_short(const Test& row, const TestResult& result) {
   constexpr Duration kQuick = 10 * kSecond;
   return !row.is_extra && row.test.steps.size() == 1 && row.test.steps[0].length() && result.is_judged() &&
          (result.outcome.versions.empty() || row.test.steps[0].length() > kQuick) &&
@@ -47,7 +47,7 @@ bool is_too_short(const Row& row, const TestResult& result) {
 }
 
 /// Returns why a test of actions has judged none of their bounds. The text is empty if it has judged one.
-std::string why_no_bound(const Row& row, const TestResult& result) {
+std::string why_no_bound(const Test& row, const TestResult& result) {
   const auto is_late_overlap = [](const measure::Finding& each) {
     return each.flaw.kind == checks::kLateOverlap;
   };
@@ -72,7 +72,7 @@ std::string signature_of_loss(const TestResult& result) {
       }));
 }
 
-bool needs_aim(const Row& row, const TestResult& result) {
+bool needs_aim(const Test& row, const TestResult& result) {
   const bool has_other_traffic =
       !row.if_idle.empty() &&
       result.outcome.messages.sent >= static_cast<std::uint64_t>(result.outcome.duration / kSecond);
@@ -81,13 +81,13 @@ bool needs_aim(const Row& row, const TestResult& result) {
 
 }  // namespace
 
-std::optional<std::vector<Row>> FixedRows::begin() {
+std::optional<std::vector<Test>> FixedRows::begin() {
   const runner::Stopwatch stopwatch;
   constexpr std::uint64_t kWorkOfNode = 100'000;
   Subject seen = subject_;  // The first run may add rows for the names that nodes use.
   seen.most_named.reset();
   seen.seeds.clear();
-  std::vector<Row> rows = fixed_rows(seen, tester_.plan.seed);
+  std::vector<Test> rows = fixed_tests(seen, tester_.plan.seed);
   const std::uint64_t budget =
       std::max(kWorkOfNode * rows.front().test.nodes, subject_.file.clients.budget.value_or(0));
   rows.front().test.budget = budget;
@@ -101,13 +101,14 @@ std::optional<std::vector<Row>> FixedRows::begin() {
 
   seen.most_named = tester_.traffic.most_named;
   seen.seeds = tester_.traffic.seeds;
-  rows = fixed_rows(seen, tester_.plan.seed);
+  rows = fixed_tests(seen, tester_.plan.seed);
   plan(rows);
-  if (const auto death = std::ranges::find(rows, kDeadNode, &Row::name); death != rows.end()) death_ = *death;
+  if (const auto death = std::ranges::find(rows, kDeadNode, &Test::name); death != rows.end())
+    death_ = *death;
   slow_membership_.plan(rows);
   keep_chosen(rows);
   if (trial_.has_virtual_time && is_slow_) tester_.confirmer.raise_quiet(2 * kUsualDeadline);
-  for (Row& row : rows) {
+  for (Test& row : rows) {
     row.test.budget = subject_.server() ? tester_.budget_by_time(row) : budget + 10 * tester_.calm_work;
     if (!trial_.has_virtual_time) {
       row.test.deadline = deadline_for(*calm);
@@ -117,11 +118,11 @@ std::optional<std::vector<Row>> FixedRows::begin() {
       if (row.test.latency == search::kFastLinks) row.test.is_timed = false;  // timing takes a second run
     }
   }
-  for (const Row& row : rows)
+  for (const Test& row : rows)
     if (!row.why_not.empty()) end(row.name, {TestEnd::untested, "does not apply: " + row.why_not});
   if (!trial_.has_virtual_time && tester_.plan.rounds != 0U)
     end(std::string(kSearch), {TestEnd::untested, "does not apply: the program has no virtual time"});
-  std::erase_if(rows, [](const Row& row) { return !row.why_not.empty(); });
+  std::erase_if(rows, [](const Test& row) { return !row.why_not.empty(); });
 
   tell_time(calm_time, calm_size, rows);
   return rows;
@@ -135,8 +136,8 @@ void FixedRows::note_detection(const TestResult& result) {
 }
 
 /// Half of that time after the death, the node has been silent for a while, but is not yet believed dead.
-void FixedRows::aim(std::span<Row> rows) {
-  for (Row& row : rows) {
+void FixedRows::aim(std::span<Test> rows) {
+  for (Test& row : rows) {
     if (!row.races_detection || tester_.has_stopped_here()) continue;
     if (death_) {
       death_->test.budget = tester_.budget_by_time(*death_);
@@ -150,10 +151,10 @@ void FixedRows::aim(std::span<Row> rows) {
   }
 }
 
-void FixedRows::plan(const std::vector<Row>& rows) {
+void FixedRows::plan(const std::vector<Test>& rows) {
   std::vector<std::string> names;
   names.reserve(rows.size() + 1);
-  for (const Row& row : rows) names.push_back(row.name);
+  for (const Test& row : rows) names.push_back(row.name);
   if (tester_.plan.rounds != 0U || !tester_.plan.only.empty()) names.emplace_back(kSearch);
   recorder_.plan(names);
   for (const std::string& name : names)
@@ -161,11 +162,11 @@ void FixedRows::plan(const std::vector<Row>& rows) {
 }
 
 /// Takes out the first row, which has run, and those that the plan leaves out.
-void FixedRows::keep_chosen(std::vector<Row>& rows) const {
+void FixedRows::keep_chosen(std::vector<Test>& rows) const {
   for (const std::string& name : tester_.plan.only)
-    if (name != kSearch) row_among(rows, name);
+    if (name != kSearch) test_among(rows, name);
   rows.erase(rows.begin());
-  std::erase_if(rows, [this](const Row& row) { return !tester_.plan.has(row.name); });
+  std::erase_if(rows, [this](const Test& row) { return !tester_.plan.has(row.name); });
 }
 
 /// A test that the user has chosen must come to a verdict.
@@ -175,7 +176,7 @@ void FixedRows::end(const std::string& name, record::Test test) {
 }
 
 /// Returns nothing if the other rows are not worth a run.
-std::optional<measure::Outcome> FixedRows::run_calm(const Row& row) {
+std::optional<measure::Outcome> FixedRows::run_calm(const Test& row) {
   runner::ProgressLine line(tester_.listener);
   line.say("trying " + row.name);
   const RunRequest request = tester_.confirmer.request_for(Purpose::calm_test);
@@ -217,7 +218,7 @@ std::optional<measure::Outcome> FixedRows::run_calm(const Row& row) {
 }
 
 /// Nodes that work without end even without faults would use up the budget of every run.
-void FixedRows::give_up(const Row& calm, const measure::Outcome& outcome) {
+void FixedRows::give_up(const Test& calm, const measure::Outcome& outcome) {
   recorder_.end_test(
       calm.name,
       {TestEnd::undecided,
@@ -228,11 +229,11 @@ void FixedRows::give_up(const Row& calm, const measure::Outcome& outcome) {
 
 /// In virtual time the first row of a Maelstrom program had two runs. A run takes less than its size says
 /// if the start is dear.
-void FixedRows::tell_time(Duration calm, std::uint64_t calm_size, const std::vector<Row>& rows) {
+void FixedRows::tell_time(Duration calm, std::uint64_t calm_size, const std::vector<Test>& rows) {
   constexpr double kLong = 40;
   constexpr double kOfSearch = 6;
   double runs = 0;
-  for (const Row& row : rows)
+  for (const Test& row : rows)
     runs += subject_.server() ? static_cast<double>(row.size()) / static_cast<double>(calm_size) : 1;
   if (trial_.has_virtual_time && !subject_.server()) runs += kOfSearch;
   const double one = static_cast<double>(calm) / kSecond;
@@ -243,7 +244,7 @@ void FixedRows::tell_time(Duration calm, std::uint64_t calm_size, const std::vec
                     runner::in_words(one), shown_count(rows.size(), "test"), runner::in_words(one * runs)));
 }
 
-void FixedRows::take(const Row& row, const RunRequest& request, runner::Runs run) {
+void FixedRows::take(const Test& row, const RunRequest& request, runner::Runs run) {
   if (!run.thrown) {
     std::optional<Confirmed> confirmed =
         tester_.confirmer.confirm(row, request, TestResult(row, subject_, std::move(run.outcome).value()));
@@ -260,9 +261,9 @@ void FixedRows::take(const Row& row, const RunRequest& request, runner::Runs run
 }
 
 /// A program with a fixed list of peers is correct, though no stranger can join it.
-bool FixedRows::passes_if_listed(const Row& row) {
+bool FixedRows::passes_if_listed(const Test& row) {
   if (!row.has_late_nodes() || !scenario::knows_only_listed_peers(subject_.file.programs)) return false;
-  Row listed = row;
+  Test listed = row;
   std::ranges::find(listed.test.steps, scenario::Effect::joins, &search::Step::effect)->set("peers", "all");
   const std::optional<Confirmed> run = tester_.confirmer.test(listed, Purpose::fixed_test);
   if (!run || run->result.outcome.duration == 0) return true;  // it does not even start without all of them
@@ -270,7 +271,7 @@ bool FixedRows::passes_if_listed(const Row& row) {
 }
 
 /// Two releases that run alone, but form no cluster together, fail. Every other refusal ends the trial.
-void FixedRows::judge_refused(const Row& row, const std::exception_ptr& thrown) {
+void FixedRows::judge_refused(const Test& row, const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
   } catch (const CannotRun& error) {
@@ -288,7 +289,7 @@ void FixedRows::judge_refused(const Row& row, const std::exception_ptr& thrown) 
 /// A program that rarely talks needs faults that last until it does, and one with long timeouts until they
 /// expire. If the run has no result, it returns nothing.
 std::optional<Confirmed> FixedRows::run_aimed(const Confirmed& first) {
-  Row row = first.row;
+  Test row = first.row;
   const TestResult& missed = first.result;
   runner::ProgressLine line(tester_.listener);
   line.say(row.name + ": repeating with a longer fault");
@@ -316,7 +317,7 @@ record::Test FixedRows::judge(Confirmed run) {
     if (std::optional<Confirmed> aimed = run_aimed(run)) run = *std::move(aimed);
   if (!run.result.fails()) slow_membership_.look_at(run);
   if (tester_.runner.interrupted()) return {};  // more time might have mended it
-  const Row& row = run.row;
+  const Test& row = run.row;
   const TestResult& last = run.result;
   tester_.note_rare_lines(row, last);
   note_coverage(row, last, subject_, recorder_);
@@ -346,7 +347,7 @@ record::Test FixedRows::judge(Confirmed run) {
 
 /// A row whose fault has nothing to break is no pass, but it leaves the verdict alone.
 record::Test FixedRows::judge_held(const Confirmed& run) {
-  const Row& row = run.row;
+  const Test& row = run.row;
   const TestResult& result = run.result;
   const bool is_late = run.waited.has_value();
   const std::vector<measure::Evidence>& faults = result.outcome.faults;

@@ -41,7 +41,7 @@ void Recorder::see(const record::Item& bug, const std::string& text, bool is_hea
       bug, record::Sighting{1, part_.all_runs + 1, facts_.bugs.size(), is_headline, text, 0, brief});
 }
 
-void Recorder::explain(const record::Item& bug, const Row& row, record::Example example) {
+void Recorder::explain(const record::Item& bug, const Test& row, record::Example example) {
   const auto [each, is_first] = record_.examples.try_emplace(bug);
   if (bug.of != record::Item::Of::evidence) example.signature = bug.name;
   example.test = row.name;

@@ -43,7 +43,7 @@ class Recorder {
   void see(const record::Item& bug, const std::string& text, bool is_headline, const std::string& brief = "");
 
   /// Gives a signature its example. If it had one, the place to look stays the same.
-  void explain(const record::Item& bug, const Row& row, record::Example example);
+  void explain(const record::Item& bug, const Test& row, record::Example example);
 
   // After an interruption, these two drop the run, unless it has shown a new failure.
   void end_test(const std::string& name, record::Test test);

@@ -25,7 +25,7 @@ namespace {
 std::string shown_rounded(Duration time) { return format_duration(rounded_up(time)); }
 
 /// "failure detected in 6s", or "2 false positives". Empty if the run does not show the figure.
-std::string of_figure(const checks::Figure& figure, const Row& row, const measure::Programs& found) {
+std::string of_figure(const checks::Figure& figure, const Test& row, const measure::Programs& found) {
   const std::optional<measure::Tally> tally = found.tally_of(figure.name);
   if (figure.in_row.empty() || !tally || tally->count == 0) return "";
   const std::int64_t value = checks::value_of(figure, *tally);
@@ -40,7 +40,7 @@ std::string of_figure(const checks::Figure& figure, const Row& row, const measur
 }
 
 /// It is empty unless the run has timed its writes, and half of them came after their deadline.
-std::string of_late_median(const Row& row, const TestResult& result) {
+std::string of_late_median(const Test& row, const TestResult& result) {
   const measure::Summary summary = measure::summarize(result.outcome);
   return row.test.is_timed && row.test.is_durable && !summary.latencies.empty() &&
                  !measure::latency(summary, 0.5)
@@ -61,7 +61,7 @@ bool has_wrong_keys(const measure::Programs& found) {
          0;
 }
 
-std::string of_versions(const Row& row, const measure::Outcome& outcome) {
+std::string of_versions(const Test& row, const measure::Outcome& outcome) {
   const measure::Programs& programs = outcome.programs.value();
   const measure::Summary summary = measure::summarize(outcome);
   if (checks::losses_in(programs) > 0)
@@ -83,7 +83,7 @@ std::string of_versions(const Row& row, const measure::Outcome& outcome) {
   return text + ", p50 " + (row.test.length ? shown_rounded(*median) : format_duration(rounded));
 }
 
-bool goes_unnoticed(const Row& row, const TestResult& result) {
+bool goes_unnoticed(const Test& row, const TestResult& result) {
   const auto silences = [](const search::Step& step) {
     return step.effect == faults::Effect::stops || step.effect == faults::Effect::pauses ||
            step.effect == faults::Effect::separates;
@@ -104,7 +104,7 @@ std::string refusals_in(const TestResult& result) {
   return refused.empty() ? "" : ". " + capitalized(refused.front().text);
 }
 
-std::string what_held(const Row& row, const TestResult& result) {
+std::string what_held(const Test& row, const TestResult& result) {
   std::vector<std::string> parts;
   if (!result.outcome.versions.empty() && (row.test.is_durable || result.has_judged_versions()))
     parts.push_back(of_versions(row, result.outcome));
@@ -132,7 +132,7 @@ std::string what_held(const Row& row, const TestResult& result) {
   return fmt::format("{}{}", fmt::join(parts, "; "), refusals_in(result));
 }
 
-std::string in_brief(const Row& row, const TestResult& result,
+std::string in_brief(const Test& row, const TestResult& result,
                      const std::optional<measure::Overtime>& overtime) {
   constexpr std::size_t kMostColumns = 78;
   const measure::Programs& found = result.found();
@@ -194,7 +194,7 @@ std::string why_untested(const verdict::Judgement& judgement) {
   return judgement.reasons.empty() ? "" : judgement.reasons.front();
 }
 
-std::string waste_in(const Row& calm, const measure::Outcome& outcome) {
+std::string waste_in(const Test& calm, const measure::Outcome& outcome) {
   const std::uint64_t many =
       std::max<std::uint64_t>(200, 10ULL * calm.test.nodes * (calm.test.nodes - 1));  // ten on each link
   const std::uint64_t each = outcome.messages.sent / std::max<std::size_t>(outcome.versions.size(), 1);
@@ -203,7 +203,7 @@ std::string waste_in(const Row& calm, const measure::Outcome& outcome) {
                      each);
 }
 
-std::string in_short(const Row& row) {
+std::string in_short(const Test& row) {
   constexpr std::size_t kMostNamed = 4;
   std::vector<std::string> parts = {shown_count(row.test.nodes, "node") +
                                     (row.has_two_releases ? " of two releases" : "")};
@@ -215,7 +215,7 @@ std::string in_short(const Row& row) {
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-std::string lead_of(const Row& row) { return row.is_fixed() ? "" : fmt::format("with {}: ", in_short(row)); }
+std::string lead_of(const Test& row) { return row.is_fixed() ? "" : fmt::format("with {}: ", in_short(row)); }
 
 Duration rounded_up(Duration time) {
   const Duration unit = time < kSecond ? kMillisecond : time < 10 * kSecond ? 100 * kMillisecond : kSecond;

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "measure/outcome.hpp"
-#include "questions/try/row.hpp"
+#include "questions/tests/test.hpp"
 #include "results/verdict/verdict.hpp"
 
 namespace hearsay::questions {
@@ -14,19 +14,19 @@ namespace hearsay::questions {
 bool has_wrong_keys(const measure::Programs& found);
 
 /// Whether a fault silenced some node, and no other one ever declared it dead.
-bool goes_unnoticed(const Row& row, const TestResult& result);
+bool goes_unnoticed(const Test& row, const TestResult& result);
 
 /// How many writes nodes acknowledged, and why not all, as further sentences. Empty if they acknowledged all.
 std::string refusals_in(const TestResult& result);
 
 /// Whether the writes reached all nodes, and how fast.
-std::string of_versions(const Row& row, const measure::Outcome& outcome);
+std::string of_versions(const Test& row, const measure::Outcome& outcome);
 
 /// Of a run that passed.
-std::string what_held(const Row& row, const TestResult& result);
+std::string what_held(const Test& row, const TestResult& result);
 
 /// The same in one short line. It leaves out what every pass says.
-std::string in_brief(const Row& row, const TestResult& result,
+std::string in_brief(const Test& row, const TestResult& result,
                      const std::optional<measure::Overtime>& overtime);
 
 /// "after more than 20s and at most 40s without faults"
@@ -40,13 +40,13 @@ std::string failure_in_brief(const verdict::Failure& failure, const TestResult& 
 std::string why_untested(const verdict::Judgement& judgement);
 
 /// A warning if a run without faults sent far more messages than its nodes need. Else empty.
-std::string waste_in(const Row& calm, const measure::Outcome& outcome);
+std::string waste_in(const Test& calm, const measure::Outcome& outcome);
 
 /// "7 nodes, 30 writes, a partition and loss"
-std::string in_short(const Row& row);
+std::string in_short(const Test& row);
 
 /// What stands before the text of a run of the search: "with 7 nodes and loss: ". Empty for a fixed row.
-std::string lead_of(const Row& row);
+std::string lead_of(const Test& row);
 
 /// Rounds a time up to two digits or so.
 Duration rounded_up(Duration time);

@@ -6,10 +6,10 @@
 #include <limits>
 
 #include "base/errors.hpp"
+#include "questions/tests/list.hpp"
+#include "questions/tests/profile.hpp"
 #include "questions/try/coverage.hpp"
-#include "questions/try/profile.hpp"
 #include "questions/try/row_text.hpp"
-#include "questions/try/suite.hpp"
 #include "search/generate.hpp"
 
 namespace hearsay::questions {
@@ -73,7 +73,7 @@ std::vector<Turn> Search::draw(std::size_t most) {
   is_held_ = false;
   if (most == 0 || !goes_on()) return turns;
   for (std::uint64_t round = rounds_done_; turns.size() < most && round < most_rounds_; ++round)
-    if (Row row = row_of(round); is_affordable(row, round)) turns.push_back({std::move(row), round});
+    if (Test row = row_of(round); is_affordable(row, round)) turns.push_back({std::move(row), round});
   if (turns.empty()) rounds_done_ = most_rounds_;
   return turns;
 }
@@ -87,9 +87,9 @@ programs::RunEnding Search::ending_of(const Turn& turn) {
 
 /// A program that works a lot even without faults gets a greater budget. But an ordinary run, even one with a
 /// storm, may at first take only as much as the whole usual search.
-Row Search::row_of(std::uint64_t round) const {
-  Row row = drawn_row(tester_.subject, menu_,
-                      search::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
+Test Search::row_of(std::uint64_t round) const {
+  Test row = generated_test(tester_.subject, menu_,
+                            search::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
   if (!tester_.subject.server()) row.test.quiet = std::max(row.quiet(), tester_.confirmer.quiet());
 
   const std::uint64_t budget = search::turn_of(menu_.scale, search::number_of_run(row.test.seed)).lap->budget;
@@ -101,7 +101,7 @@ Row Search::row_of(std::uint64_t round) const {
 }
 
 /// A very long run may take a quarter of the usual work, and more as the search goes on.
-bool Search::is_affordable(const Row& row, std::uint64_t round) const {
+bool Search::is_affordable(const Test& row, std::uint64_t round) const {
   return !row.is_extra ||
          tester_.work_of_second * row.size() / kUsualNodes <= usual_work() / 4 * (1 + round / kRunsToGrow);
 }
@@ -132,7 +132,7 @@ void Search::take(const Turn& turn, runner::Runs run) {
 
 /// Nothing if the run does not count. Without its late nodes, a cluster may not form.
 std::optional<Confirmed> Search::result_of(const Turn& turn, runner::Runs run) {
-  const Row& row = turn.row;
+  const Test& row = turn.row;
   try {
     if (run.thrown) std::rethrow_exception(run.thrown);
   } catch (const CannotRun& error) {
@@ -157,7 +157,7 @@ std::optional<Confirmed> Search::result_of(const Turn& turn, runner::Runs run) {
 /// A run that shows only known failures has passed, if they have left a cluster to judge. A run without a
 /// verdict and without a bug does not count.
 void Search::note(const Confirmed& run) {
-  const Row& row = run.row;
+  const Test& row = run.row;
   const TestResult& result = run.result;
   record::Facts& facts = tester_.recorder.facts();
   const bool has_failed = tester_.note_bugs(run);

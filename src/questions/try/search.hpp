@@ -17,7 +17,7 @@ namespace hearsay::questions {
 
 /// A row that waits for its run.
 struct Turn {
-  Row row;
+  Test row;
   std::optional<std::uint64_t> round = {};  ///< of the search; nothing: it is a fixed row
   RunRequest request = {};                  ///< It is set just before the run starts.
 };
@@ -56,8 +56,8 @@ class Search {
   bool has_done_enough() const;
   bool is_out_of_time();
 
-  Row row_of(std::uint64_t round) const;
-  bool is_affordable(const Row& row, std::uint64_t round) const;
+  Test row_of(std::uint64_t round) const;
+  bool is_affordable(const Test& row, std::uint64_t round) const;
   std::optional<Confirmed> result_of(const Turn& turn, runner::Runs run);
   void note(const Confirmed& run);
 

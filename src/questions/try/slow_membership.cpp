@@ -21,8 +21,8 @@ Confirmed with_bound(Confirmed run, const std::string& that) {
 
 }  // namespace
 
-void SlowMembership::plan(const std::vector<Row>& rows) {
-  if (const auto row = std::ranges::find(rows, kDeadMachine, &Row::name);
+void SlowMembership::plan(const std::vector<Test>& rows) {
+  if (const auto row = std::ranges::find(rows, kDeadMachine, &Test::name);
       row != rows.end() && row->why_not.empty())
     dead_machine_ = *row;
 }
@@ -39,7 +39,7 @@ void SlowMembership::note_dead_machine(const Confirmed& run) {
   detection_ = run.result.longest(checks::kDetection);
 }
 
-std::optional<Confirmed> SlowMembership::run_test(Row row) {
+std::optional<Confirmed> SlowMembership::run_test(Test row) {
   row.test.budget = tester_.budget_by_time(row);
   if (!tester_.plan.has(row.name)) tester_.recorder.leave_uncounted(row.name);
   return tester_.confirmer.test(row, Purpose::fixed_test);
@@ -65,7 +65,7 @@ void SlowMembership::try_longer_uptime(Confirmed& restart) {
   const Duration first = restart.result.longest(checks::kMerge).value_or(0);
   if (first < uptime / 2 && detection_.value_or(0) < uptime) return;
   const Duration longer = 20 * uptime;
-  Row row = restart.row;
+  Test row = restart.row;
   row.about = "The last node is killed after ten minutes, and restarts.";
   row.test.steps.front().set_at(longer);
   // The convergence time shows only what the others have noticed.

@@ -14,7 +14,7 @@ class SlowMembership {
   explicit SlowMembership(Tester& tester) : tester_(tester) {}
 
   /// Takes all tests, also those that the user has not chosen.
-  void plan(const std::vector<Row>& rows);
+  void plan(const std::vector<Test>& rows);
 
   /// Looks at a fixed test that has passed. If that is suspicious, it makes the second run. If that one
   /// fails, it takes the place of `run`.
@@ -24,10 +24,10 @@ class SlowMembership {
   void compare_with_dead_machine(const Confirmed& frozen);
   void try_longer_uptime(Confirmed& restart);
   void note_dead_machine(const Confirmed& run);
-  std::optional<Confirmed> run_test(Row row);
+  std::optional<Confirmed> run_test(Test row);
 
   Tester& tester_;
-  std::optional<Row> dead_machine_;    // It has not run yet.
+  std::optional<Test> dead_machine_;   // It has not run yet.
   std::optional<Duration> detection_;  // of a dead machine
 };
 

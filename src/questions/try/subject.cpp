@@ -7,7 +7,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/workload/kinds.hpp"
-#include "questions/try/profile.hpp"
+#include "questions/tests/profile.hpp"
 #include "results/verdict/verdict.hpp"
 
 namespace hearsay::questions {

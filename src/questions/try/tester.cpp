@@ -10,9 +10,9 @@
 #include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
 #include "questions/shrink/target.hpp"
+#include "questions/tests/profile.hpp"
+#include "questions/tests/releases.hpp"
 #include "questions/try/coverage.hpp"
-#include "questions/try/profile.hpp"
-#include "questions/try/releases.hpp"
 #include "questions/try/row_text.hpp"
 #include "scenario/written.hpp"
 
@@ -21,7 +21,7 @@ namespace hearsay::questions {
 namespace {
 
 /// A fixed row explains more than a drawn run, and shrinks sooner.
-bool is_simpler(const Row& row, const Row& other) { return row.is_fixed() && !other.is_fixed(); }
+bool is_simpler(const Test& row, const Test& other) { return row.is_fixed() && !other.is_fixed(); }
 
 record::Example::Urgency urgency_of(const measure::Finding* finding, const Subject& subject) {
   using Urgency = record::Example::Urgency;
@@ -40,7 +40,7 @@ record::Item item_of(const verdict::Failure& bug) {
 
 }  // namespace
 
-std::uint64_t Tester::budget_by_time(const Row& row) const {
+std::uint64_t Tester::budget_by_time(const Test& row) const {
   constexpr std::uint64_t kWorkToStart = 100'000;
   constexpr std::uint64_t kWorkOfWrite = 200;  // steps for each version and node
   const Duration rounds =
@@ -75,7 +75,7 @@ void Tester::warn(const Confirmed& run) {
     warn(checks::signature_of(warning), run, lead_of(run.row) + warning.text);
 }
 
-void Tester::note_rare_lines(const Row& row, const TestResult& result) {
+void Tester::note_rare_lines(const Test& row, const TestResult& result) {
   if (!row.is_early || row.test.steps.size() != 1) return;
   std::vector<std::string>& lines = rare_lines[row.test.steps.front().effect];
   for (const std::string& phrase : result.found().phrases)
@@ -84,7 +84,7 @@ void Tester::note_rare_lines(const Row& row, const TestResult& result) {
 
 /// The runs that examine a failure keep the short quiet time, unless the program has shown that it is slow.
 Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Confirmed& run) const {
-  const Row& row = run.row;
+  const Test& row = run.row;
   Counterexample failure = {.row = row,
                             .bug = item_of(bug),
                             .names_a_symptom = checks::names_only_a_symptom(bug.finding),
@@ -123,7 +123,7 @@ void Tester::note_failure(Counterexample failure, record::Example example, bool 
                       failure.row.is_fixed() && trial.has_virtual_time))
     return;
 
-  Row row = failure.row;
+  Test row = failure.row;
   if (failure.waited) {
     row.test.quiet = *failure.waited;
     example.thresholds = {
@@ -149,7 +149,7 @@ void Tester::note_failure(Counterexample failure, record::Example example, bool 
 
 /// With two releases, the first failure says how each does alone.
 bool Tester::note_bugs(const Confirmed& run) {
-  const Row& row = run.row;
+  const Test& row = run.row;
   std::vector<verdict::Failure> bugs = run.result.bugs;
   std::erase_if(bugs, [&](const verdict::Failure& bug) {
     return bug.may_mend() && bug.is_new() && !confirmer.has_seen(bug) && run.end != Confirmed::End::fails;

@@ -46,7 +46,7 @@ struct Tester {
   bool has_stopped_here() { return must_stop() && (has_its_warning() || trial.first_new() != nullptr); }
 
   /// For programs that never rest. Only a storm takes ten times as much as calm.
-  std::uint64_t budget_by_time(const Row& row) const;
+  std::uint64_t budget_by_time(const Test& row) const;
 
   /// Notes a warning of the present run. Its row shows it only the first time, unless it `is_headline`.
   void warn(const std::string& signature, const Confirmed& run, const std::string& text,
@@ -56,7 +56,7 @@ struct Tester {
   void warn(const Confirmed& run);
 
   /// Notes the lines that a row with one fault has logged, and the run without faults has not.
-  void note_rare_lines(const Row& row, const TestResult& result);
+  void note_rare_lines(const Test& row, const TestResult& result);
 
   /// Notes the bugs of a run. A fixed row shows at least one, even if all have come before. Those
   /// that time may mend count only if they are known, have come before, or have outlasted the wait. Returns

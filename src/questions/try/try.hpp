@@ -13,7 +13,7 @@
 
 #include "base/shard.hpp"
 #include "questions/shrink/shrink.hpp"
-#include "questions/try/row.hpp"
+#include "questions/tests/test.hpp"
 #include "results/record/record.hpp"
 #include "runner/progress.hpp"
 #include "runner/runner.hpp"
@@ -42,7 +42,7 @@ struct TryPlan {
 
 /// What it takes to examine the first run with a signature. The record has its example.
 struct Counterexample {
-  Row row;  ///< as it ran, but without a budget
+  Test row;  ///< as it ran, but without a budget
   record::Item bug = {};
   bool names_a_symptom = false;         ///< so other bugs may have its signature
   std::optional<Duration> waited = {};  ///< the longest quiet time after which it was still there
@@ -77,7 +77,7 @@ class TryListener : public runner::Listener {
  public:
   /// A run of this row shows a signature for the first time. The listener may say in its example where to
   /// look.
-  virtual void found(const record::Item& /*bug*/, const Row& /*row*/, record::Example& /*example*/) {}
+  virtual void found(const record::Item& /*bug*/, const Test& /*row*/, record::Example& /*example*/) {}
 
   /// The record has one more run. It `has_news` if a test has ended, a signature has come, or the search is
   /// over.

@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
+#include "questions/tests/profile.hpp"
 #include "questions/try/examine.hpp"
 #include "questions/try/fixed_rows.hpp"
-#include "questions/try/profile.hpp"
 #include "questions/try/search.hpp"
 
 namespace hearsay::questions {
@@ -25,13 +25,13 @@ class Turns final : private runner::Watch {
 
   void run() {
     const runner::Stopwatch stopwatch;
-    std::optional<std::vector<Row>> rows = rows_.begin();
+    std::optional<std::vector<Test>> rows = rows_.begin();
     tester_.trial.spent[std::string(kCalm)] = stopwatch.passed();
     if (!rows) return;
-    for (const Row& row : *rows) size_of_rows_ += row.size();
-    const auto dear = std::ranges::find(*rows, true, &Row::is_extra);
+    for (const Test& row : *rows) size_of_rows_ += row.size();
+    const auto dear = std::ranges::find(*rows, true, &Test::is_extra);
     const auto later =
-        std::find_if(std::reverse_iterator(dear), rows->rend(), std::mem_fn(&Row::is_early)).base();
+        std::find_if(std::reverse_iterator(dear), rows->rend(), std::mem_fn(&Test::is_early)).base();
     run_rows({rows->begin(), later});
     rows_.aim({later, rows->end()});
     if (tester_.trial.has_virtual_time && tester_.plan.has(kSearch)) search_.emplace(tester_);
@@ -56,11 +56,11 @@ class Turns final : private runner::Watch {
   }
 
   /// Runs these rows, and so many runs of the search before each.
-  void run_rows(std::span<const Row> rows, std::size_t before_each = 0) {
+  void run_rows(std::span<const Test> rows, std::size_t before_each = 0) {
     const std::vector<Turn> drawn = search_ ? search_->draw(before_each * rows.size()) : std::vector<Turn>();
     std::vector<Turn> turns;
     auto next = drawn.begin();
-    for (const Row& row : rows) {
+    for (const Test& row : rows) {
       for (std::size_t i = 0; i < before_each && next != drawn.end(); ++i) turns.push_back(*next++);
       turns.push_back({row});
     }

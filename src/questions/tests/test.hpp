@@ -1,6 +1,7 @@
 #pragma once
 
-// One run of `hearsay try`: a test case, what its result means, and the scenario file that users can run.
+// One test of `hearsay try` or of the standard suite: a test case, what its result means, and the scenario
+// file that users can run.
 
 #include <optional>
 #include <string>
@@ -36,7 +37,7 @@ inline constexpr std::string_view kSearch = record::kGenerated;
 inline constexpr std::string_view kShrinking =
     "shrinking";  ///< It names the candidates of the minimizer that fail in another way.
 
-struct Row {
+struct Test {
   std::string name;
   std::string about;  ///< a comment for the scenario file
   search::TestCase test;
@@ -54,8 +55,6 @@ struct Row {
       false;  ///< Its last step must come before the nodes detect the death in its first one.
   bool times_actions = false;  ///< It shows nothing unless it judges a bound.
 
-  /// Whether it belongs to `try`, to the standard suite of `check`, or to both.
-  enum class Suite : std::uint8_t { of_try, both, standard } suite = Suite::of_try;
   bool precedes_detection = false;  ///< Its faults must end before the nodes detect them.
 
   Duration quiet() const { return test.quiet.value_or(kUsualQuiet); }
@@ -86,14 +85,14 @@ Duration deadline_for(const measure::Outcome& calm);
 std::string noun_of(const search::Step& step);
 
 /// The text of its scenario file, with the expectations and a deadline that its faults need.
-std::string toml_of(const Row& row, const Subject& subject);
+std::string toml_of(const Test& row, const Subject& subject);
 
 /// Returns that scenario with the demands of `try`. Each counts only if the run can judge it.
-scenario::Scenario scenario_of(const Row& row, const Subject& subject);
+scenario::Scenario scenario_of(const Test& row, const Subject& subject);
 
 /// A run of a row, and what the judge says of it.
 struct TestResult {
-  TestResult(const Row& row, const Subject& subject, measure::Outcome of_run);
+  TestResult(const Test& row, const Subject& subject, measure::Outcome of_run);
 
   const measure::Programs& found() const { return outcome.programs.value(); }
   /// Whether it shows a bug that [[known]] does not accept.

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "questions/try/row.hpp"
+#include "questions/tests/test.hpp"
 
 namespace hearsay::questions {
 
@@ -13,20 +13,20 @@ namespace hearsay::questions {
 inline constexpr Duration kEarly = 5 * kSecond + 100 * kMillisecond;
 
 /// Returns a test in which clients spread so many writes over `during`.
-Row server_test(const Subject& subject, const search::TestCase& blank, std::string_view name,
-                const char* about, Duration during, std::vector<search::Step> steps, Duration writes);
+Test server_test(const Subject& subject, const search::TestCase& blank, std::string_view name,
+                 const char* about, Duration during, std::vector<search::Step> steps, Duration writes);
 
 /// Returns those of these nodes that may die for good. If none may, it returns all, and the test does not
 /// apply.
 std::vector<NodeId> mortal_among(const std::vector<NodeId>& nodes, const Subject& subject, NodeId size);
 
 /// Each returns the tests of its table that fit the server.
-std::vector<Row> outage_tests(const Subject& subject, const search::TestCase& blank,
-                              const std::vector<NodeId>& members);
-std::vector<Row> action_tests(const Subject& subject, const search::TestCase& blank);
+std::vector<Test> outage_tests(const Subject& subject, const search::TestCase& blank,
+                               const std::vector<NodeId>& members);
+std::vector<Test> action_tests(const Subject& subject, const search::TestCase& blank);
 
 /// Returns the tests that only the standard suite has. Those that do not fit the server say why.
-std::vector<Row> mechanism_tests(const Subject& subject, const search::TestCase& blank,
-                                 const std::vector<NodeId>& members);
+std::vector<Test> mechanism_tests(const Subject& subject, const search::TestCase& blank,
+                                  const std::vector<NodeId>& members);
 
 }  // namespace hearsay::questions

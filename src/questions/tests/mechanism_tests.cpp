@@ -5,17 +5,17 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "questions/try/simple_tests.hpp"
+#include "questions/tests/simple_tests.hpp"
 
 namespace hearsay::questions {
 namespace {
 
-class MechanismRows {
+class MechanismTests {
  public:
-  MechanismRows(const Subject& subject, const search::TestCase& blank, const std::vector<NodeId>& members)
+  MechanismTests(const Subject& subject, const search::TestCase& blank, const std::vector<NodeId>& members)
       : subject_(subject), blank_(blank), members_(members) {}
 
-  std::vector<Row> all() && {
+  std::vector<Test> all() && {
     add_tests_of_probes();
     add_tests_of_news();
     add_tests_of_restarts();
@@ -105,12 +105,11 @@ class MechanismRows {
   }
 
   /// Clients write until so long `after` the last step.
-  Row& add(std::string_view name, const char* about, std::size_t least_members,
-           std::vector<search::Step> steps, Duration after = 0) {
+  Test& add(std::string_view name, const char* about, std::size_t least_members,
+            std::vector<search::Step> steps, Duration after = 0) {
     const search::TestCase course = {.nodes = blank_.nodes, .steps = std::move(steps)};
-    Row& row = rows_.emplace_back(
+    Test& row = rows_.emplace_back(
         server_test(subject_, blank_, name, about, course.steps_end() + after, course.steps, 20));
-    row.suite = Row::Suite::standard;
     if (course.has(scenario::Effect::stops)) row.test.is_durable &= subject_.crash;
     if (subject_.has_one_process()) row.why_not = "all nodes share one process";
     if (members_.size() < least_members)
@@ -127,14 +126,14 @@ class MechanismRows {
                                                     : std::vector{blank_.nodes};
   NodeId last_ = members_.back();
   std::string of_last_ = fmt::format("nodes = {}", last_);
-  std::vector<Row> rows_;
+  std::vector<Test> rows_;
 };
 
 }  // namespace
 
-std::vector<Row> mechanism_tests(const Subject& subject, const search::TestCase& blank,
-                                 const std::vector<NodeId>& members) {
-  return MechanismRows(subject, blank, members).all();
+std::vector<Test> mechanism_tests(const Subject& subject, const search::TestCase& blank,
+                                  const std::vector<NodeId>& members) {
+  return MechanismTests(subject, blank, members).all();
 }
 
 }  // namespace hearsay::questions

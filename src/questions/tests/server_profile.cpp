@@ -5,15 +5,15 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <set>
 
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/invariants.hpp"
 #include "programs/checks/kinds.hpp"
-#include "questions/try/profile.hpp"
-#include "questions/try/simple_tests.hpp"
+#include "questions/tests/profile.hpp"
+#include "questions/tests/simple_tests.hpp"
+#include "questions/tests/table.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 
@@ -26,21 +26,9 @@ using search::step_of;
 constexpr Duration kQuietOfTry = 90 * kSecond;  // many servers repair, or try a lost peer, twice a minute
 constexpr Duration kHalfMinute = 30 * kSecond;
 
-/// The cheap tests run in this order, which puts those first that find most bugs for their work.
-/// docs/contributing/benchmarks.md has the figures. A variant follows the test that it varies. The expensive
-/// tests come last.
-constexpr auto kOrderOfTests = std::to_array<std::string_view>(
-    {"calm",          "partition",      "dead machine",  "dead primary",  "rolling restart", "loss",
-     "leave",         kDeadNode,        "restart",       "crash",         "old values",      "frozen node",
-     "wrong clock",   "seed restart",   "slow links",    "quick restart", "late restart",    "late stop",
-     kMixed,          "double restart", "seeds down",    "seeds stopped", "lost name",       "timed actions",
-     "action series", "role swaps",     "late news",     "late join",     "death and join",  "death and kill",
-     "slow threads",  "resets",         "copies",        "clock jump",    "backlog",         kHalfAttached,
-     "new address",   "empty folder",   "empty founder", "slow actions",  "action overlap"});
-
-class ServerRows {
+class ServerTests {
  public:
-  ServerRows(const Subject& subject, std::uint64_t seed)
+  ServerTests(const Subject& subject, std::uint64_t seed)
       : subject_(subject), blank_(blank_test(subject, seed)), draw_(Key(seed, "ladder")) {
     const auto is_member = [&](NodeId node) {
       return scenario::server_of(subject.file.programs, node).is_member;
@@ -52,22 +40,20 @@ class ServerRows {
     any_node_ = fmt::format("nodes = {}", members_[draw_.number("member", 0, members_.size() - 1)]);
   }
 
-  std::vector<Row> all() {
+  std::vector<Test> all() {
     const bool is_one = subject_.has_one_process();
     add(kCalm, "The cluster runs undisturbed.", 10 * kSecond).test.is_timed = true;
     add("partition",
         is_one ? "Nothing reaches one node for about a minute."
                : "The cluster is split in two for about a minute.",
-        minute_, cut("split", kSecond, minute_))
-        .suite = Row::Suite::both;
+        minute_, cut("split", kSecond, minute_));
     if (subject_.has_invariants())
       rows_.back().test.set_text("clients", "watch", format_duration(checks::kToRelapse));
     add("loss", "One in five datagrams, TCP packets or HTTP requests is dropped.", kHalfMinute,
-        {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)})
-        .suite = Row::Suite::both;
+        {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)});
     if (!is_one) add_faults_on_nodes();
     if (subject_.is_map()) add_rows_of_maps();
-    for (Row& row : rows_) row.is_early = true;
+    for (Test& row : rows_) row.is_early = true;
     if (!is_one && blank_.nodes > 1 && subject_.most_named) add_lost_name(*subject_.most_named);
     if (!is_one) {
       std::ranges::move(outage_tests(subject_, blank_, members_), std::back_inserter(rows_));
@@ -103,22 +89,21 @@ class ServerRows {
           .is_extra = true;
     if (blank_.nodes > 1) add_repeats();
     std::ranges::move(mechanism_tests(subject_, blank_, members_), std::back_inserter(rows_));
-    for (Row& row : rows_)
+    for (Test& row : rows_)
       for (Step& step : row.test.steps) hit_further_clusters(step);
-    std::ranges::stable_sort(rows_, {},
-                             [](const Row& row) { return std::ranges::find(kOrderOfTests, row.name); });
+    std::ranges::stable_sort(rows_, {}, [](const Test& row) { return &entry_of(row.name); });
     // All fixed rows share one calm run, so it costs little to hold each against it.
     scenario::Expectation no_storm = scenario::expectation_of_none(*checks::figure_named(checks::kRestless));
     no_storm.severity = scenario::Severity::warn;
-    for (Row& row : rows_)
+    for (Test& row : rows_)
       if (!row.test.steps.empty()) row.test.expectations = {no_storm};
     return std::move(rows_);
   }
 
  private:
   /// Clients spread their writes over `during`.
-  Row& add(std::string_view name, const char* about, Duration during, std::vector<Step> steps = {},
-           Duration writes = 20) {
+  Test& add(std::string_view name, const char* about, Duration during, std::vector<Step> steps = {},
+            Duration writes = 20) {
     return rows_.emplace_back(server_test(subject_, blank_, name, about, during, std::move(steps), writes));
   }
 
@@ -172,7 +157,7 @@ class ServerRows {
   void add_lost_name(NodeId named) {
     const std::string names =
         fmt::format("{}", fmt::join(scenario::own_names_of(subject_.file.programs, named), "\", \""));
-    Row& row = add(
+    Test& row = add(
         "lost name", "A machine loses power permanently, and lookups of its name are slow to fail.",
         kHalfMinute,
         {step_of("dead machine", "power-off", fmt::format("nodes = {}", named), kEarly),
@@ -185,13 +170,12 @@ class ServerRows {
 
   /// All nodes have the first values before the fault begins, and no later write hides what it did.
   void add_rows_of_maps() {
-    const auto with_keys = [this](Row& row) {
+    const auto with_keys = [this](Test& row) {
       if (blank_.find("publish", "keys") == nullptr) row.test.set("publish", "keys", std::int64_t{25});
     };
     with_keys(add("old values",
                   "One node is cut off for two minutes, and keeps values that the others replace.",
                   40 * kSecond, cut("alone", 20 * kSecond, 2 * minute_), 120));
-    rows_.back().suite = Row::Suite::both;
     if (!subject_.has_one_process())
       with_keys(add("wrong clock", "The wall clock of one node is set back.", kMinute,
                     {step_of("step", "skew", any_node_ + "\nstep = \"-90s\"", kSecond)}, 120));
@@ -199,8 +183,8 @@ class ServerRows {
 
   /// Adds a row in which the cluster changes while clients write. Without --crash, only the versions after a
   /// restart count.
-  Row& change(std::string_view name, const char* about, Step step, Duration during = kHalfMinute) {
-    Row& row = add(name, about, during, {std::move(step)});
+  Test& change(std::string_view name, const char* about, Step step, Duration during = kHalfMinute) {
+    Test& row = add(name, about, during, {std::move(step)});
     row.may_not_apply = true;
     if (!subject_.crash && !row.has_late_nodes()) row.test.is_durable = false;
     return row;
@@ -214,7 +198,6 @@ class ServerRows {
         : scenario::has_jobs(subject_.file.programs)
             ? "a job may need all nodes from the start"
             : "\"setup\" forms the cluster only once; \"join\" in [nodes] would bring a late node in";
-    rows_.back().suite = Row::Suite::both;
     change("rolling restart", "One node after the other is stopped, and starts again.",
            drawn_step("rolling restart", blank_, subject_, kEarly, 0),
            kEarly + 7 * kSecond * blank_.nodes + 20 * kSecond);
@@ -249,14 +232,14 @@ class ServerRows {
                                   scenario::targets_among(subject_.file.programs, blank_.nodes).at(1)),
                       kSecond, 12 * kSecond);
     flap.window.every = 20 * kSecond;
-    Row& flapping = add("flapping", "One node is cut off again and again.", 8 * kMinute, {flap}, 24);
+    Test& flapping = add("flapping", "One node is cut off again and again.", 8 * kMinute, {flap}, 24);
     flapping.test.interval -= kSecond / 3;
     flapping.is_extra = true;
     if (!subject_.has_members() || !can_join() || blank_.nodes > kMostWithGuests ||
         !scenario::server_of(subject_.file.programs, blank_.nodes + kGuests).is_member)
       return;
     const NodeId first = subject_.nodes.value_or(3);
-    Row& row = add(
+    Test& row = add(
         "turnover", "New nodes join one after the other, and each leaves again.",
         10 * kSecond * kGuests + kSecond,
         {step_of("a member that joins and leaves", "join",
@@ -276,7 +259,7 @@ class ServerRows {
                      kSecond;  // a round one would fall in step with timers
   std::vector<NodeId> members_;
   std::string any_node_ = "nodes = { count = 1 }";  // among them
-  std::vector<Row> rows_;
+  std::vector<Test> rows_;
 };
 
 std::string title_of_server(const Subject& subject) {
@@ -296,9 +279,9 @@ std::string title_of_server(const Subject& subject) {
 
 }  // namespace
 
-Row server_test(const Subject& subject, const search::TestCase& blank, std::string_view name,
-                const char* about, Duration during, std::vector<Step> steps, Duration writes) {
-  Row row = {std::string(name), about, blank};
+Test server_test(const Subject& subject, const search::TestCase& blank, std::string_view name,
+                 const char* about, Duration during, std::vector<Step> steps, Duration writes) {
+  Test row = {std::string(name), about, blank};
   row.test.is_timed = !subject.is_polled();  // Those reads cost time.
   row.test.length = during;
   row.test.steps = std::move(steps);
@@ -309,8 +292,8 @@ Row server_test(const Subject& subject, const search::TestCase& blank, std::stri
 
 Profile server_profile() {
   return {.title = title_of_server,
-          .fixed_rows = [](const Subject& subject,
-                           std::uint64_t seed) { return ServerRows(subject, seed).all(); },
+          .fixed_tests = [](const Subject& subject,
+                            std::uint64_t seed) { return ServerTests(subject, seed).all(); },
           .quiet = kQuietOfTry,
           .scale = search::scale_of_servers,
 

@@ -6,7 +6,7 @@
 
 #include "base/text.hpp"
 #include "programs/workload/kinds.hpp"
-#include "questions/try/profile.hpp"
+#include "questions/tests/profile.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -46,18 +46,17 @@ std::vector<search::Step> mixture(const search::TestCase& test, const Subject& s
   return steps;
 }
 
-std::vector<Row> rows_of_maelstrom(const Subject& subject, std::uint64_t seed) {
+std::vector<Test> tests_of_maelstrom(const Subject& subject, std::uint64_t seed) {
   using search::Step;
   using search::step_of;
   search::TestCase blank = blank_test(subject, seed);
   blank.versions = static_cast<std::uint64_t>(workload::kind_named(subject.workload).usual_versions);
   blank.interval = 20 * kMillisecond;
-  std::vector<Row> rows;
+  std::vector<Test> rows;
   const auto add = [&](std::string_view name, const char* about,
                        std::vector<Step> steps = {}) -> search::TestCase& {
     rows.push_back({std::string(name), about, blank});
     rows.back().test.steps = std::move(steps);
-    if (name != kMixed) rows.back().suite = Row::Suite::both;
     return rows.back().test;
   };
   search::TestCase& calm = add(kCalm, "The cluster runs undisturbed.");
@@ -109,7 +108,7 @@ Profile maelstrom_profile() {
               [](const Subject& subject) {
                 return fmt::format("a program for Maelstrom's \"{}\"", subject.workload);
               },
-          .fixed_rows = rows_of_maelstrom,
+          .fixed_tests = tests_of_maelstrom,
           .quiet = kUsualQuiet,
           .scale = search::scale_of_maelstrom,
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "questions/try/row.hpp"
+#include "questions/tests/test.hpp"
 #include "runner/runner.hpp"
 
 namespace hearsay::questions {
@@ -15,15 +15,15 @@ namespace hearsay::questions {
 inline constexpr std::string_view kOldAndNew = "old and new";
 
 /// Turns the fixed rows for one release into those for two. The first keeps only the new release.
-void add_both_releases(std::vector<Row>& rows, const Subject& subject);
+void add_both_releases(std::vector<Test>& rows, const Subject& subject);
 
 /// Gives a run of the search some old nodes, an upgrade or a rollback. Its seed decides.
-void mix_releases(Row& row, const Subject& subject);
+void mix_releases(Test& row, const Subject& subject);
 
 inline constexpr std::string_view kEachPasses = "each release passes alone";
 
 /// Runs a failed row with each release alone, where an upgrade only restarts the nodes. Says which of
 /// them pass, as a part of a sentence.
-std::string how_each_does_alone(runner::Runner& runner, const Subject& subject, const Row& failed);
+std::string how_each_does_alone(runner::Runner& runner, const Subject& subject, const Test& failed);
 
 }  // namespace hearsay::questions

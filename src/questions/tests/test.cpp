@@ -1,4 +1,4 @@
-#include "questions/try/row.hpp"
+#include "questions/tests/test.hpp"
 
 #include <fmt/format.h>
 
@@ -8,21 +8,21 @@
 #include "base/text.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
-#include "questions/try/profile.hpp"
+#include "questions/tests/profile.hpp"
 #include "runner/load.hpp"
 #include "scenario/fault_writer.hpp"
 #include "scenario/groups.hpp"
 
 namespace hearsay::questions {
 
-Duration Row::busy_until() const {
+Duration Test::busy_until() const {
   const bool is_endless =
       std::ranges::any_of(test.steps, [](const search::Step& step) { return !step.length(); });
   return std::max(
       {test.steps_end(), test.length.value_or(0), test.writes_end() + (is_endless ? kUsualDeadline : 0)});
 }
 
-std::uint64_t Row::size() const {
+std::uint64_t Test::size() const {
   constexpr Duration kToSettle = 30 * kSecond;
   return static_cast<std::uint64_t>((busy_until() + kToSettle) / kSecond) * test.nodes + test.versions;
 }
@@ -74,7 +74,7 @@ std::string noun_of(const search::Step& step) {
   return step.drawing == nullptr ? step.kind : std::string(step.drawing->noun);
 }
 
-std::string toml_of(const Row& row, const Subject& subject) {
+std::string toml_of(const Test& row, const Subject& subject) {
   search::TestCase test = row.test;
   test.expectations = expectations_of(subject, !test.steps.empty(), test.versions > 0);
   for (const scenario::Expectation& own : row.test.expectations)
@@ -90,7 +90,7 @@ std::string toml_of(const Row& row, const Subject& subject) {
   return fmt::format("# {}\n{}", row.about, test.set_text("", "name", row.name).toml());
 }
 
-scenario::Scenario scenario_of(const Row& row, const Subject& subject) {
+scenario::Scenario scenario_of(const Test& row, const Subject& subject) {
   scenario::Scenario scenario = runner::load_text(toml_of(row, subject), row.name, {});
   for (const checks::Figure* figure : demands_of(subject, !row.test.steps.empty()))
     if (scenario::has_last_writes(scenario) && expectation_on(figure->name, scenario) == nullptr)
@@ -99,7 +99,7 @@ scenario::Scenario scenario_of(const Row& row, const Subject& subject) {
   return scenario;
 }
 
-TestResult::TestResult(const Row& row, const Subject& subject, measure::Outcome of_run)
+TestResult::TestResult(const Test& row, const Subject& subject, measure::Outcome of_run)
     : scenario(scenario_of(row, subject)), outcome(std::move(of_run)) {
   judgement = verdict::judge(scenario, outcome);
   failures = verdict::failures_in(judgement, scenario, outcome);

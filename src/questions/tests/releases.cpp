@@ -1,12 +1,12 @@
-#include "questions/try/releases.hpp"
+#include "questions/tests/releases.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <span>
 
+#include "questions/tests/profile.hpp"
 #include "questions/try/confirm.hpp"
-#include "questions/try/profile.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/written.hpp"
 
@@ -37,8 +37,8 @@ void roll(search::TestCase& test, const Subject& subject, bool back, Duration at
 }
 
 /// Clients write during the whole upgrade.
-Row rolling(const char* name, const char* about, search::TestCase test, const Subject& subject, bool back,
-            bool is_graceful) {
+Test rolling(const char* name, const char* about, search::TestCase test, const Subject& subject, bool back,
+             bool is_graceful) {
   const Duration turn = subject.profile().scale().turn;
   roll(test, subject, back, turn / 2, turn * test.nodes, is_graceful);
   if (test.versions > 0)
@@ -48,9 +48,9 @@ Row rolling(const char* name, const char* about, search::TestCase test, const Su
 
 }  // namespace
 
-void add_both_releases(std::vector<Row>& rows, const Subject& subject) {
+void add_both_releases(std::vector<Test>& rows, const Subject& subject) {
   const search::TestCase calm = rows.front().test;
-  std::vector<Row> own = {
+  std::vector<Test> own = {
       {std::string(kOldAndNew), "No faults.", calm},
       rolling("upgrade", "One node after the other gets the new release.", calm, subject, false, false),
       rolling("graceful upgrade",
@@ -58,9 +58,9 @@ void add_both_releases(std::vector<Row>& rows, const Subject& subject) {
               "until it is ready.",
               calm, subject, false, true),
       rolling("rollback", "One node after the other gets the old release back.", calm, subject, true, false)};
-  for (Row& row : own) row.is_early = true;
+  for (Test& row : own) row.is_early = true;
   rows.insert(rows.begin() + 1, own.begin(), own.end());
-  for (Row& row : std::span(rows).subspan(1))
+  for (Test& row : std::span(rows).subspan(1))
     if (row.name == kMixed) {
       roll(row.test, subject, false, subject.profile().scale().turn / 10, row.busy_until(), false);
     } else if (std::ranges::none_of(row.test.steps, installs)) {
@@ -69,7 +69,7 @@ void add_both_releases(std::vector<Row>& rows, const Subject& subject) {
     }
 }
 
-void mix_releases(Row& row, const Subject& subject) {
+void mix_releases(Test& row, const Subject& subject) {
   row.has_two_releases = true;
   search::TestCase& test = row.test;
   const faults::Draw draw(Key(test.seed, "releases"));
@@ -81,9 +81,9 @@ void mix_releases(Row& row, const Subject& subject) {
        draw.time("length", busy / 2, busy), draw.one_in(2, "graceful"));
 }
 
-std::string how_each_does_alone(runner::Runner& runner, const Subject& subject, const Row& failed) {
+std::string how_each_does_alone(runner::Runner& runner, const Subject& subject, const Test& failed) {
   const auto does = [&](const std::string& command) -> std::string {
-    Row alone = failed;
+    Test alone = failed;
     // The command of [nodes] stays, since values that only it uses would be errors without it.
     alone.test.erase("nodes", "group");
     if (command != subject.command) begin_old(alone.test, alone.test.nodes, subject);

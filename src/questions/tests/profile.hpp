@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "questions/try/row.hpp"
+#include "questions/tests/test.hpp"
 #include "search/menu.hpp"
 
 namespace hearsay::questions {
@@ -14,7 +14,7 @@ struct Profile {
   std::string (*title)(const Subject& subject);
 
   /// The first has no fault. Then come the cheap ones that find most, and the extra ones last.
-  std::vector<Row> (*fixed_rows)(const Subject& subject, std::uint64_t seed);
+  std::vector<Test> (*fixed_tests)(const Subject& subject, std::uint64_t seed);
 
   Duration quiet;  ///< between the faults and the last read, at least
   const search::Scale& (*scale)();

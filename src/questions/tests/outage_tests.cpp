@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <array>
 
-#include "questions/try/simple_tests.hpp"
+#include "questions/tests/simple_tests.hpp"
 #include "scenario/groups.hpp"
 #include "search/deaths.hpp"
 
@@ -84,7 +84,7 @@ constexpr auto kOutageTests = std::to_array<OutageTest>({
      Back::emptied},
 });
 
-struct OutageRows {
+struct OutageTests {
   const Subject& subject;
   const search::TestCase& blank;
   const std::vector<NodeId>& members;
@@ -161,14 +161,13 @@ struct OutageRows {
   }
 
   /// Without --crash, only the versions after a restart count. So a late one needs more writes.
-  Row row_of(const OutageTest& test) const {
-    Row row = server_test(subject, blank, test.name, test.about, test.during, steps_of(test),
-                          test.at == kLate && test.seconds_down > 0 ? 60 : 20);
+  Test row_of(const OutageTest& test) const {
+    Test row = server_test(subject, blank, test.name, test.about, test.during, steps_of(test),
+                           test.at == kLate && test.seconds_down > 0 ? 60 : 20);
     row.test.is_durable &= subject.crash;
     row.may_not_apply = true;
     row.is_extra = test.back != Back::as_before;
     row.races_detection = test.then != Then::nothing;
-    if (test.name == kDeadMachine || test.who == Who::primary) row.suite = Row::Suite::both;
     return row;
   }
 };
@@ -182,10 +181,10 @@ std::vector<NodeId> mortal_among(const std::vector<NodeId>& nodes, const Subject
   return some.empty() ? nodes : some;
 }
 
-std::vector<Row> outage_tests(const Subject& subject, const search::TestCase& blank,
-                              const std::vector<NodeId>& members) {
-  const OutageRows table = {subject, blank, members};
-  std::vector<Row> rows;
+std::vector<Test> outage_tests(const Subject& subject, const search::TestCase& blank,
+                               const std::vector<NodeId>& members) {
+  const OutageTests table = {subject, blank, members};
+  std::vector<Test> rows;
   for (const OutageTest& test : kOutageTests)
     if (table.fits(test)) rows.push_back(table.row_of(test));
   return rows;

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "questions/try/simple_tests.hpp"
+#include "questions/tests/simple_tests.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
@@ -165,9 +165,9 @@ constexpr auto kActionTests = std::to_array<ActionTest>({
 
 }  // namespace
 
-std::vector<Row> action_tests(const Subject& subject, const search::TestCase& blank) {
+std::vector<Test> action_tests(const Subject& subject, const search::TestCase& blank) {
   constexpr std::size_t kEnoughSteps = scenario::kMostFaults - 20;
-  std::vector<Row> rows;
+  std::vector<Test> rows;
   for (const ActionTest& test : kActionTests) {
     std::vector<std::string> names;
     for (const auto& [name, action] : subject.server().value().actions)
@@ -176,7 +176,7 @@ std::vector<Row> action_tests(const Subject& subject, const search::TestCase& bl
     for (std::size_t i = 0; i < names.size() && script.steps.size() < kEnoughSteps; ++i)
       (script.*test.plays)(names[i], names[(i + 1) % names.size()]);
     if (script.steps.empty()) continue;
-    Row& row = rows.emplace_back(
+    Test& row = rows.emplace_back(
         server_test(subject, blank, test.name, test.about, kSecond, std::move(script.steps), 0));
     row.test.set_text("clients", "recheck", "500ms");
     row.test.nodes = script.nodes();

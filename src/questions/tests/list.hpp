@@ -1,42 +1,43 @@
 #pragma once
 
-// The rows of `hearsay try`: the fixed ones, each of which shows one thing that goes wrong, and drawn ones.
+// The tests of the table that fit one program, and the generated runs.
 
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "questions/try/row.hpp"
+#include "questions/tests/table.hpp"
+#include "questions/tests/test.hpp"
 #include "search/menu.hpp"
 
 namespace hearsay::questions {
 
 /// From the easiest to the hardest. The first has no fault.
-std::vector<Row> fixed_rows(const Subject& subject, std::uint64_t seed);
+std::vector<Test> fixed_tests(const Subject& subject, std::uint64_t seed);
 
 /// The tests of the standard suite, before their times are fitted to the program.
-std::vector<Row> standard_rows(const Subject& subject, std::uint64_t seed);
+std::vector<Test> standard_tests(const Subject& subject, std::uint64_t seed);
 
 /// What the search may draw. Without `ports`, no step aims at a protocol or a port.
 search::Menu menu_of(const Subject& subject, const search::Traffic& traffic = {});
 
 /// The run of the search with this seed.
-Row drawn_row(const Subject& subject, const search::Menu& menu, std::uint64_t seed);
+Test generated_test(const Subject& subject, const search::Menu& menu, std::uint64_t seed);
 
-/// A test of `try`, and what it does to each kind of program. A text is empty if that kind lacks the test.
+/// A test, and what it does to each kind of program. A text is empty if that kind lacks the test.
 struct ListedTest {
   std::string name;
   std::string for_servers = {};
   std::string for_maelstrom = {};
 };
 
-/// Returns all tests that `try` has for some program.
+/// Returns all tests of the table.
 std::vector<ListedTest> listed_tests();
 
 /// The fixed row of this name, or a run of the search. Throws InputError if the subject has no such row.
-Row row_named(std::string_view name, Subject subject, std::uint64_t seed);
+Test test_named(std::string_view name, Subject subject, std::uint64_t seed);
 
 /// Returns the row with this name. Throws InputError if there is none.
-Row row_among(const std::vector<Row>& rows, std::string_view name);
+Test test_among(const std::vector<Test>& rows, std::string_view name);
 
 }  // namespace hearsay::questions

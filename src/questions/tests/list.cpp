@@ -1,4 +1,4 @@
-#include "questions/try/suite.hpp"
+#include "questions/tests/list.hpp"
 
 #include <fmt/format.h>
 
@@ -7,8 +7,8 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
-#include "questions/try/profile.hpp"
-#include "questions/try/releases.hpp"
+#include "questions/tests/profile.hpp"
+#include "questions/tests/releases.hpp"
 #include "runner/load.hpp"
 #include "search/deaths.hpp"
 #include "search/generate.hpp"
@@ -17,13 +17,13 @@ namespace hearsay::questions {
 namespace {
 
 /// `program` has the values of this run, since a bound may follow a knob.
-void wait_for_bounds(Row& row, scenario::Scenario program) {
+void wait_for_bounds(Test& row, scenario::Scenario program) {
   program.faults.assign(row.test.steps.begin(), row.test.steps.end());
   row.test.quiet = scenario::quiet_for_bounds(program, row.quiet());
 }
 
 /// Returns why the description leaves a fixed row out, or an empty text if it does not.
-std::string why_left_out(const Row& row, const scenario::Scenario& file) {
+std::string why_left_out(const Test& row, const scenario::Scenario& file) {
   if (const std::optional<std::string> group = search::lost_group(file.programs, row.test))
     return fmt::format("the last node of {} would die, and others name that group in \"after\"",
                        quote(*group));
@@ -40,11 +40,13 @@ std::string why_left_out(const Row& row, const scenario::Scenario& file) {
              : "";
 }
 
-std::vector<Row> rows_without(Row::Suite other, const Subject& subject, std::uint64_t seed) {
-  std::vector<Row> rows = subject.profile().fixed_rows(subject, seed);
-  std::erase_if(rows, [other](const Row& row) { return row.suite == other; });
+std::vector<Test> tests_without(UsedBy other, const Subject& subject, std::uint64_t seed) {
+  std::vector<Test> rows = subject.profile().fixed_tests(subject, seed);
+  std::erase_if(rows, [&](const Test& row) {
+    return (subject.server() ? entry_of(row.name).servers : entry_of(row.name).maelstrom) == other;
+  });
   if (!subject.from.empty()) add_both_releases(rows, subject);
-  for (Row& row : rows) {
+  for (Test& row : rows) {
     if (row.why_not.empty()) row.why_not = why_left_out(row, subject.file);
     if (subject.server()) wait_for_bounds(row, subject.file);
   }
@@ -53,12 +55,12 @@ std::vector<Row> rows_without(Row::Suite other, const Subject& subject, std::uin
 
 }  // namespace
 
-std::vector<Row> fixed_rows(const Subject& subject, std::uint64_t seed) {
-  return rows_without(Row::Suite::standard, subject, seed);
+std::vector<Test> fixed_tests(const Subject& subject, std::uint64_t seed) {
+  return tests_without(UsedBy::standard, subject, seed);
 }
 
-std::vector<Row> standard_rows(const Subject& subject, std::uint64_t seed) {
-  return rows_without(Row::Suite::of_try, subject, seed);
+std::vector<Test> standard_tests(const Subject& subject, std::uint64_t seed) {
+  return tests_without(UsedBy::of_try, subject, seed);
 }
 
 /// If a lost version is no failure, it only makes a run wait. A few runs still write, since that may crash a
@@ -84,8 +86,8 @@ search::Menu menu_of(const Subject& subject, const search::Traffic& traffic) {
   return menu;
 }
 
-Row drawn_row(const Subject& subject, const search::Menu& menu, std::uint64_t seed) {
-  Row row = {std::string(kSearch), "A run of the search of `hearsay try`.", search::generate(menu, seed)};
+Test generated_test(const Subject& subject, const search::Menu& menu, std::uint64_t seed) {
+  Test row = {std::string(kSearch), "A run of the search of `hearsay try`.", search::generate(menu, seed)};
   row.is_extra = row.test.shape->steps == search::Shape::Steps::long_fault;
 
   row.may_not_apply = row.has_late_nodes() || row.test.has(scenario::Effect::stops);
@@ -111,34 +113,34 @@ std::vector<ListedTest> listed_tests() {
   server.file.programs.server->roles = {{"any", {.match = "(.+)"}}};
   server.file.programs.server->invariants = {{"any", {.needs_any = scenario::Selector::of_nodes({1})}}};
   std::vector<ListedTest> all;
+  for (const TestEntry& entry : all_tests()) all.push_back({std::string(entry.name)});
   for (const Subject& both : {server, maelstrom}) {
     Subject one_release = both;
     one_release.from.clear();
     for (const Subject& subject : {one_release, both})
-      for (const Row& row : fixed_rows(subject, 1)) {
-        auto listed = std::ranges::find(all, row.name, &ListedTest::name);
-        if (listed == all.end()) listed = all.insert(listed, {row.name});
+      for (const Test& row : tests_without(UsedBy::none, subject, 1)) {
+        const auto listed = std::ranges::find(all, row.name, &ListedTest::name);
         std::string& about = subject.server() ? listed->for_servers : listed->for_maelstrom;
         if (about.empty()) about = row.about;
       }
   }
   const std::string about = "Runs with randomly generated faults, and with pairs of faults.";
-  all.push_back({std::string(kSearch), about, "Runs with randomly generated faults."});
+  all.back() = {std::string(kSearch), about, "Runs with randomly generated faults."};
   return all;
 }
 
-Row row_named(std::string_view name, Subject subject, std::uint64_t seed) {
-  if (name == kSearch) return drawn_row(subject, menu_of(subject), seed);
+Test test_named(std::string_view name, Subject subject, std::uint64_t seed) {
+  if (name == kSearch) return generated_test(subject, menu_of(subject), seed);
   subject.crash |= name.starts_with("crash");
-  return row_among(fixed_rows(subject, seed), name);
+  return test_among(fixed_tests(subject, seed), name);
 }
 
-Row row_among(const std::vector<Row>& rows, std::string_view name) {
-  const auto found = std::ranges::find(rows, name, &Row::name);
+Test test_among(const std::vector<Test>& rows, std::string_view name) {
+  const auto found = std::ranges::find(rows, name, &Test::name);
   if (found != rows.end()) return *found;
   std::vector<std::string_view> names;
   names.reserve(rows.size() + 1);
-  for (const Row& row : rows) names.emplace_back(row.name);
+  for (const Test& row : rows) names.emplace_back(row.name);
   names.push_back(kSearch);
   throw InputError(fmt::format("there is no test {} for this program and these options; there are {}",
                                quote(name), listed(names, "and")));

@@ -6,13 +6,13 @@
 #include <string>
 #include <vector>
 
-#include "questions/try/row.hpp"
+#include "questions/tests/test.hpp"
 #include "runner/runner.hpp"
 
 namespace hearsay::questions {
 
 struct StandardTest {
-  Row row;                                 ///< With `why_not`, the suite leaves it out.
+  Test row;                                ///< With `why_not`, the suite leaves it out.
   std::vector<std::string> failures = {};  ///< The signatures with which it fails today.
 };
 
@@ -25,5 +25,9 @@ struct StandardSuite {
 /// interruption, the result is not whole.
 StandardSuite standard_suite(runner::Runner& runner, const Subject& subject, std::uint64_t seed,
                              runner::Listener& listener);
+
+/// Returns one test as the standard suite has it. Throws InputError if it does not apply to the program.
+Test standard_test(runner::Runner& runner, const Subject& subject, std::uint64_t seed, std::string_view name,
+                   runner::Listener& listener);
 
 }  // namespace hearsay::questions

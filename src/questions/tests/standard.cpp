@@ -1,11 +1,14 @@
-#include "questions/try/standard.hpp"
+#include "questions/tests/standard.hpp"
 
 #include <algorithm>
 #include <cmath>
 
+#include "base/errors.hpp"
+#include "base/text.hpp"
 #include "programs/checks/beliefs.hpp"
+#include "questions/tests/list.hpp"
 #include "questions/try/confirm.hpp"
-#include "questions/try/suite.hpp"
+#include "runner/interrupt.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -36,7 +39,7 @@ void spread_writes(search::TestCase& test) {
                              std::min(end, kMillisecond));
 }
 
-void drop_only_packets(Row& row) {
+void drop_only_packets(Test& row) {
   for (search::Step& step : row.test.steps)
     if (step.drops_uniformly() && step.protocol.empty()) {
       step.protocol = "ip";
@@ -49,18 +52,20 @@ class SuiteFitter {
   SuiteFitter(runner::Runner& runner, const Subject& subject, runner::Listener& listener)
       : runner_(runner), subject_(subject), line_(listener), confirmer_(runner, subject, listener, false) {}
 
-  StandardSuite fit(std::uint64_t seed) && {
-    Row calm = row_among(fixed_rows(subject_, seed), kCalm);
+  /// An empty name stands for all tests.
+  StandardSuite fit(std::uint64_t seed, std::string_view only = "") && {
+    Test calm = test_among(fixed_tests(subject_, seed), kCalm);
     calm.test.deadline = 4 * kUsualDeadline;
     const Duration deadline = deadline_for(runner::run_once(runner_, scenario_of(calm, subject_)));
-    std::vector<Row> rows = standard_rows(subject_, seed);
-    for (Row& row : rows) {
+    std::vector<Test> rows = standard_tests(subject_, seed);
+    for (Test& row : rows) {
       row.test.expectations.clear();  // `check` compares the traffic itself.
       row.test.rest.table_at("clients").erase("watch");
       row.test.deadline = deadline;
       if (row.name == kDeadMachine && subject_.has_members()) measure_detection(row);
     }
-    for (Row& row : rows) {
+    if (!only.empty()) rows = {test_among(rows, only)};
+    for (Test& row : rows) {
       if (subject_.server()) fit_to_server(row);
       spread_writes(row.test);
       row.test.set("run", "first_runs", kFirstRunsOfSuite).is_timed = true;
@@ -72,14 +77,14 @@ class SuiteFitter {
   }
 
  private:
-  std::optional<Confirmed> run(const Row& row) {
+  std::optional<Confirmed> run(const Test& row) {
     if (runner_.interrupted()) return {};
     line_.say_now("trying " + row.name);
     return confirmer_.test(row, Purpose::fixed_test);
   }
 
   /// Takes the median of a few runs.
-  void measure_detection(Row row) {
+  void measure_detection(Test row) {
     std::vector<Duration> times;
     for (int turn = 0; turn < 5; ++turn, ++row.test.seed) {
       const std::optional<Confirmed> made = run(row);
@@ -92,7 +97,7 @@ class SuiteFitter {
   }
 
   /// A quick detector shortens only what it must not notice. The server's other timers may still be slow.
-  void fit_to_server(Row& row) const {
+  void fit_to_server(Test& row) const {
     const Duration detection = suite_.detection.value_or(kUsualDetection);
     const double factor = static_cast<double>(detection) / kUsualDetection;
     if (factor > 1 || row.precedes_detection) scale_times(row.test, factor);
@@ -102,7 +107,7 @@ class SuiteFitter {
 
   /// Of many runs, a few recover late. A longer recovery period for them is free if the usual run ends early.
   void try_out(StandardTest& test) {
-    Row& row = test.row;
+    Test& row = test.row;
     const std::optional<Confirmed> made = run(row);
     if (!made) {
       row.why_not = "its cluster could not run";
@@ -131,6 +136,14 @@ class SuiteFitter {
 StandardSuite standard_suite(runner::Runner& runner, const Subject& subject, std::uint64_t seed,
                              runner::Listener& listener) {
   return SuiteFitter(runner, subject, listener).fit(seed);
+}
+
+Test standard_test(runner::Runner& runner, const Subject& subject, std::uint64_t seed, std::string_view name,
+                   runner::Listener& listener) {
+  Test test = SuiteFitter(runner, subject, listener).fit(seed, name).tests.front().row;
+  if (runner.interrupted()) throw runner::Interrupted();
+  if (!test.why_not.empty()) throw InputError("the test " + quote(name) + " does not apply: " + test.why_not);
+  return test;
 }
 
 }  // namespace hearsay::questions
