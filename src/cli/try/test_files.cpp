@@ -40,7 +40,7 @@ std::string remark_on_test(const questions::StandardTest& test) {
   std::vector<std::string> parts;
   if (!test.row.why_not.empty()) parts.push_back("left out: " + test.row.why_not);
   if (!test.failures.empty()) parts.push_back(fmt::format("fails today: {}", fmt::join(test.failures, "; ")));
-  if (parts.empty()) parts.push_back(test.row.about);
+  if (parts.empty()) parts.push_back(test.row.comment());
   return printable(fmt::format("{}", fmt::join(parts, "; it ")));
 }
 
@@ -143,7 +143,7 @@ std::string TestFiles::text_of(const questions::Test& row, const std::filesystem
                                   name_));
   const bool move_together =
       !path.empty() && (!is_absolute || (is_in_working_folder(name_) && is_in_working_folder(path)));
-  return as_comment(row.about) + line_of_extends(name_, move_together ? path : "") +
+  return as_comment(row.comment()) + line_of_extends(name_, move_together ? path : "") +
          questions::keys_beyond(*description_, {.rest = scenario::parse_toml(whole, row.name)},
                                 subject_.command);
 }

@@ -122,6 +122,7 @@ std::vector<ListedTest> listed_tests() {
         const auto listed = std::ranges::find(all, row.name, &ListedTest::name);
         std::string& about = subject.server() ? listed->for_servers : listed->for_maelstrom;
         if (about.empty()) about = row.about;
+        std::erase_if(about, [](char letter) { return letter == '{' || letter == '}'; });
       }
   }
   const std::string about = "Runs with randomly generated faults, and with pairs of faults.";

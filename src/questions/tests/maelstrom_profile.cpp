@@ -65,7 +65,7 @@ std::vector<Test> tests_of_maelstrom(const Subject& subject, std::uint64_t seed)
     calm.versions = std::max(calm.versions, std::uint64_t{15} * calm.nodes);
   add("loss", "One message in five between nodes is dropped.",
       {step_of("loss", "drop", "probability = \"20%\"")});
-  add("partition", "The first nodes are cut off from all others for five seconds.",
+  add("partition", "The first nodes are cut off from all others for {five seconds}.",
       {step_of("split", "partition", blank.nodes > 3 ? R"(between = ["0..1", "*"])" : R"(between = [0, "*"])",
                kSoon, 5 * kSecond)})
       .steps.resize(blank.nodes > 1 ? 1 : 0);
@@ -79,7 +79,7 @@ std::vector<Test> tests_of_maelstrom(const Subject& subject, std::uint64_t seed)
   }
   add("copies", "Every message arrives twice.", {step_of("copies", "duplicate", "probability = \"100%\"")});
   add("slow links", "Every message takes 100 ms.").latency = kSlowLinks;
-  add("frozen node", "One node is paused for a second.",
+  add("frozen node", "One node is paused for {a second}.",
       {step_of("freeze", "pause", fmt::format("nodes = {}", blank.nodes / 2), kSoon, kSecond)});
   search::TestCase& at_once = add("many writes", "Clients send all writes at the same time.");
   at_once.clients = static_cast<std::uint32_t>(blank.versions);

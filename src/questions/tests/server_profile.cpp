@@ -44,8 +44,8 @@ class ServerTests {
     const bool is_one = subject_.has_one_process();
     add(kCalm, "The cluster runs undisturbed.", 10 * kSecond).test.is_timed = true;
     add("partition",
-        is_one ? "Nothing reaches one node for about a minute."
-               : "The cluster is split in two for about a minute.",
+        is_one ? "Nothing reaches one node for {about a minute}."
+               : "The cluster is split in two for {about a minute}.",
         minute_, cut("split", kSecond, minute_));
     if (subject_.has_invariants())
       rows_.back().test.set_text("clients", "watch", format_duration(checks::kToRelapse));
@@ -80,7 +80,7 @@ class ServerTests {
           cut("alone", kSecond, 2 * minute_), 1'000)
           .is_extra = true;
     if (subject_.has_members() && members_.size() > 3 && !scenario::has_partial_views(subject_.file))
-      add(kHalfAttached, "The last node reaches only the first one for three minutes.", 3 * kMinute,
+      add(kHalfAttached, "The last node reaches only the first one for {three minutes}.", 3 * kMinute,
           {step_of("firewall", "partition",
                    fmt::format("between = [{}, [{}]]", members_.back(),
                                fmt::join(members_.begin() + 1, members_.end() - 1, ", ")),
@@ -150,7 +150,7 @@ class ServerTests {
           kHalfMinute,
           {step_of("outage", "kill", keep + "every = \"9s\"\nlimit = 3", 3 * kSecond + kMillisecond,
                    2 * kSecond)});
-    add(kFrozenNode, "One node is paused for half a minute.", kHalfMinute,
+    add(kFrozenNode, "One node is paused for {half a minute}.", kHalfMinute,
         {step_of("freeze", "pause", any_node_, kSecond, kHalfMinute)});
   }
 
@@ -174,7 +174,7 @@ class ServerTests {
       if (blank_.find("publish", "keys") == nullptr) row.test.set("publish", "keys", std::int64_t{25});
     };
     with_keys(add("old values",
-                  "One node is cut off for two minutes, and keeps values that the others replace.",
+                  "One node is cut off for {two minutes}, and keeps values that the others replace.",
                   40 * kSecond, cut("alone", 20 * kSecond, 2 * minute_), 120));
     if (!subject_.has_one_process())
       with_keys(add("wrong clock", "The wall clock of one node is set back.", kMinute,

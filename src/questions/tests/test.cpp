@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/text.hpp"
+#include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "questions/tests/profile.hpp"
@@ -20,6 +21,13 @@ Duration Test::busy_until() const {
       std::ranges::any_of(test.steps, [](const search::Step& step) { return !step.length(); });
   return std::max(
       {test.steps_end(), test.length.value_or(0), test.writes_end() + (is_endless ? kUsualDeadline : 0)});
+}
+
+std::string Test::comment() const {
+  const std::size_t begin = about.find('{');
+  if (begin == std::string::npos) return about;
+  const Duration length = test.steps.empty() ? 0 : test.steps.front().length().value_or(0);
+  return about.substr(0, begin) + format_duration(length) + about.substr(about.find('}') + 1);
 }
 
 std::uint64_t Test::size() const {
@@ -87,7 +95,7 @@ std::string toml_of(const Test& row, const Subject& subject) {
   if (!subject.server())
     test.deadline =
         std::max(test.deadline.value_or(0), ((test.steps_end() - test.writes_end()) / kSecond + 2) * kSecond);
-  return fmt::format("# {}\n{}", row.about, test.set_text("", "name", row.name).toml());
+  return fmt::format("# {}\n{}", row.comment(), test.set_text("", "name", row.name).toml());
 }
 
 scenario::Scenario scenario_of(const Test& row, const Subject& subject) {

@@ -39,7 +39,7 @@ inline constexpr std::string_view kShrinking =
 
 struct Test {
   std::string name;
-  std::string about;  ///< a comment for the scenario file
+  std::string about;  ///< Words in braces tell the usual length of its first step.
   search::TestCase test;
 
   std::string if_idle = {};  ///< what a correct program sent if the fault had nothing to hit: "no datagrams"
@@ -56,6 +56,9 @@ struct Test {
   bool times_actions = false;  ///< It shows nothing unless it judges a bound.
 
   bool precedes_detection = false;  ///< Its faults must end before the nodes detect them.
+
+  /// Returns `about` with the true length of that step.
+  std::string comment() const;
 
   Duration quiet() const { return test.quiet.value_or(kUsualQuiet); }
 
