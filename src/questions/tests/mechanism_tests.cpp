@@ -19,6 +19,7 @@ class MechanismTests {
     add_tests_of_probes();
     add_tests_of_news();
     add_tests_of_restarts();
+    add_tests_of_rejoining();
     if (!subject_.server().value().roles.empty()) add_test_of_roles();
     return std::move(rows_);
   }
@@ -84,6 +85,32 @@ class MechanismTests {
         "One node refutes several suspicions, and then restarts. It must overrule what the others remember "
         "of it.",
         2, {ageing, restart(last_, ageing.end(blank_.nodes) + kDetect / 2, 2 * kDetect)});
+  }
+
+  void add_tests_of_rejoining() {
+    const search::Step blip =
+        search::step_of("blip", "power-off", of_last_ + "\nstate = \"keep\"", kEarly, kSecond / 10);
+    add("power blip", "The last machine loses power for {a moment}, which no peer notices. It must catch up.",
+        2, {blip}, kDetect)
+        .precedes_detection = true;
+    add("one-link blip",
+        "The last machine loses power for {a moment}, and then reaches only the first node. It must catch up "
+        "through that one.",
+        3,
+        {blip, search::step_of("dead links", "partition",
+                               fmt::format("between = [{}, [{}]]", last_, fmt::join(middle_, ", ")), kEarly,
+                               3 * kDetect)})
+        .precedes_detection = true;
+    add("graceful restart",
+        "The last node is asked to leave, and starts again with its data directory. It must rejoin.", 2,
+        {search::step_of("restart", "stop", of_last_ + "\nstate = \"keep\"", kEarly, kDetect / 2)}, kDetect);
+    add("missing route",
+        "The last node has no route to the others, so each send and connect fails at once. It must keep "
+        "trying.",
+        2,
+        {search::step_of("no route", "partition",
+                         fmt::format("between = [{}, \"*\"]\nhow = \"unreachable\"", last_), kSecond,
+                         5 * kDetect / 2)});
   }
 
   /// The first node mostly leads, and the other tests let only later ones die.
