@@ -155,7 +155,7 @@ class Phases : private AfterTheRead {
     if (!goes_on()) return;
     if (client.forms() > now()) throw CannotRun(client.why_not_formed());
     world_.history().add(history::PhaseChange{now(), history::Phase::idle});
-    if (world_.cluster().is_virtual()) step_until(now() + idle_);
+    if (world_.cluster().is_virtual() || scenario_.run.age) step_until(now() + idle_);
     if (goes_on()) world_.begin();
   } catch (const CannotRun&) {
     has_failed_ = std::ranges::any_of(

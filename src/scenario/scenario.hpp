@@ -92,6 +92,8 @@ struct Run {
   std::optional<Duration> stretch = {};          ///< See stretch.hpp.
   std::shared_ptr<const Scenario> unstretched = {};  ///< It is null unless the seed has stretched the times.
   std::optional<std::uint32_t> first_runs = {};      ///< `hearsay check` begins with so many runs.
+  std::optional<DurationModel> age =
+      {};  ///< The formed cluster idles for a time in this range before the run begins.
 };
 
 /// When a fault is open: [at, at + length), again every `every`.

@@ -45,8 +45,9 @@ TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
   EXPECT_THAT(init().out, AllOf(HasSubstr("created 17 scenarios"), HasSubstr("the baseline takes about"),
                                 Not(HasSubstr("Polling")), HasSubstr("left out: it needs at least 4 members"),
                                 HasSubstr(" check suite --baseline suite/baseline.json --update\n")));
-  EXPECT_THAT(file("suite/loss.toml"), AllOf(HasSubstr("extends = \"../server.toml\""),
-                                             HasSubstr("protocol = \"ip\""), Not(HasSubstr("command"))));
+  EXPECT_THAT(file("suite/loss.toml"),
+              AllOf(HasSubstr("extends = \"../server.toml\""), HasSubstr("protocol = \"ip\""),
+                    HasSubstr("age = \"0s..30s\""), Not(HasSubstr("command"))));
   const auto check = [this](std::vector<std::string> words) {
     words.insert(words.begin(), {"check", "suite/dead-machine.toml", "suite/short-pauses.toml"});
     return here(words);
@@ -80,6 +81,9 @@ TEST_F(StandardJob, FitsTheFaultsToASlowDetector) {
   ASSERT_EQ(init().exit_code, 0);
   EXPECT_THAT(file("suite/short-pauses.toml"), HasSubstr("for = \"9."));
   EXPECT_THAT(file("suite/seed-crash.toml"), HasSubstr("restart_after = \"48s"));
+  EXPECT_THAT(file("suite/partition.toml"), ContainsRegex("^# The cluster is split in two for [0-9]"));
+  ASSERT_EQ(here({"init", "--node=server.toml", "--with=short pauses", "suite/one.toml"}).exit_code, 0);
+  EXPECT_EQ(file("suite/one.toml"), file("suite/short-pauses.toml"));
 }
 
 TEST_F(StandardJob, ReplacesNoFile) {

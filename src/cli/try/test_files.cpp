@@ -58,6 +58,10 @@ std::string overview_of(const questions::StandardSuite& suite) {
   if (suite.detection)
     text += fmt::format("The durations fit the measured failure detection time, {}.\n",
                         rounded_duration(*suite.detection));
+  if (suite.oldest)
+    text +=
+        fmt::format("Runs begin at cluster ages of up to {}. For a slower timer, raise \"age\" in [run].\n",
+                    format_duration(*suite.oldest));
   if (has_failures)
     text += "What fails today goes into the baseline. The check fails only if it gets worse.\n";
   return text;

@@ -31,11 +31,16 @@ Duration idle_time(const scenario::Scenario& scenario) {
   constexpr Duration kUnit = 5 * kSecond;  // the periods of most timers divide it
   constexpr Duration kMost = kMinute;
   constexpr std::uint64_t kGoldenRatio = 0x9E3779B97F4A7C15;
+  const auto within = [&](Duration range) {
+    return static_cast<Duration>(
+        scaled(static_cast<std::uint64_t>(range),
+               static_cast<std::uint32_t>((scenario.seed - 1) * kGoldenRatio >> 32)));
+  };
+  if (const std::optional<DurationModel>& age = scenario.run.age)
+    return age->low + within(age->high - age->low);
   if (scenario.publish.versions == 0 || !is_timed(kind_of(scenario), scenario)) return 0;
   const Duration units = has_jitter(scenario) ? 1 : (scenario.publish.interval + kUnit - 1) / kUnit;
-  const auto range = static_cast<std::uint64_t>(std::clamp(units * kUnit, kUnit, kMost));
-  return static_cast<Duration>(
-      scaled(range, static_cast<std::uint32_t>((scenario.seed - 1) * kGoldenRatio >> 32)));
+  return within(std::clamp(units * kUnit, kUnit, kMost));
 }
 
 std::vector<NodeId> nodes_with_clients(const scenario::Scenario& scenario) {

@@ -74,7 +74,7 @@ class Generator final : public history::Observer {
 };
 
 /// How long clients wait after the cluster has formed. Else their writes would fall in step with the timers
-/// of a program. Consecutive seeds spread evenly over the range, and seed 1 does not wait.
+/// of a program. Consecutive seeds spread evenly over the range, and seed 1 has its low end.
 Duration idle_time(const scenario::Scenario& scenario);
 
 /// Whether a fault has times of its own, and so may aim at one write. Writes then have no jitter.

@@ -5,8 +5,10 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "base/units.hpp"
 #include "programs/checks/beliefs.hpp"
 #include "questions/tests/list.hpp"
+#include "questions/tests/timer_period.hpp"
 #include "questions/try/confirm.hpp"
 #include "runner/interrupt.hpp"
 
@@ -56,12 +58,15 @@ class SuiteFitter {
   StandardSuite fit(std::uint64_t seed, std::string_view only = "") && {
     Test calm = test_among(fixed_tests(subject_, seed), kCalm);
     calm.test.deadline = 4 * kUsualDeadline;
-    const Duration deadline = deadline_for(runner::run_once(runner_, scenario_of(calm, subject_)));
+    const measure::Outcome undisturbed = runner::run_once(runner_, scenario_of(calm, subject_));
+    const Duration deadline = deadline_for(undisturbed);
+    if (subject_.server() && !undisturbed.lag && !subject_.file.run.age) measure_timers(calm);
     std::vector<Test> rows = standard_tests(subject_, seed);
     for (Test& row : rows) {
       row.test.expectations.clear();  // `check` compares the traffic itself.
       row.test.rest.table_at("clients").erase("watch");
       row.test.deadline = deadline;
+      if (suite_.oldest) row.test.set_text("run", "age", "0s.." + format_duration(*suite_.oldest));
       if (row.name == kDeadMachine && subject_.has_members()) measure_detection(row);
     }
     if (!only.empty()) rows = {test_among(rows, only)};
@@ -81,6 +86,22 @@ class SuiteFitter {
     if (runner_.interrupted()) return {};
     line_.say_now("trying " + row.name);
     return confirmer_.test(row, Purpose::fixed_test);
+  }
+
+  void measure_timers(Test calm) {
+    struct Sends final : measure::EventSink {
+      void happened(const measure::Event& event) override {
+        if (event.kind == measure::Event::Kind::send) times.push_back(event.at);
+      }
+      void reached(Tick /*now*/) override {}
+      std::vector<Tick> times;
+    } sends;
+    line_.say_now("watching the timers");
+    calm.test.versions = std::min<std::uint64_t>(calm.test.versions, 1);
+    calm.test.length = kTimeToSeeTimers;
+    runner::run_once(runner_, scenario_of(calm, subject_), &sends);
+    std::ranges::sort(sends.times);
+    suite_.oldest = period_of_timers(sends.times);
   }
 
   /// Takes the median of a few runs.

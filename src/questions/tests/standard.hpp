@@ -18,6 +18,7 @@ struct StandardTest {
 
 struct StandardSuite {
   std::optional<Duration> detection = {};  ///< The nodes need so long to detect a dead machine.
+  std::optional<Duration> oldest = {};     ///< Runs begin at ages of the cluster up to this one.
   std::vector<StandardTest> tests = {};
 };
 

@@ -50,6 +50,8 @@ SuiteCost cost_of(runner::Runner& runner, const std::vector<scenario::Scenario>&
   for (scenario::Scenario scenario : suite) {
     line.say_now("timing " + scenario.name);
     watch_traffic(scenario);
+    if (std::optional<DurationModel>& age = scenario.run.age)
+      age->low = age->high = (age->low + age->high) / 2;
     const runner::Stopwatch stopwatch;
     const measure::Outcome run = runner::run_once(runner, scenario);
     if (run.interrupted || !run.programs) break;

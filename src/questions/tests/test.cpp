@@ -49,7 +49,7 @@ search::TestCase blank_test(const Subject& subject, std::uint64_t seed) {
     test.set_text("nodes", "speaks", "maelstrom").set_text("nodes", "workload", subject.workload);
 
   const search::TestCase file = {.rest = subject.file.written ? *subject.file.written : scenario::Table()};
-  for (const auto& [section, key] : {std::pair("cluster", "groups"), {"publish", "keys"}})
+  for (const auto& [section, key] : {std::pair("cluster", "groups"), {"publish", "keys"}, {"run", "age"}})
     if (const scenario::Node* const written = file.find(section, key)) test.set(section, key, written->value);
   if (const scenario::Node* const written = file.find("", "search")) test.set("", "search", written->value);
   scenario::Array known;

@@ -142,6 +142,11 @@ struct RunKeys : KeysOfTable {
       add("settle", duration(0, "10s"),
           {"faults without \"for\" or \"until\" end this long before publishing ends; 0s: they do not end",
            format_duration(plain().run.settle)});
+  TypedKey<DurationModel> age =
+      add("age", duration_model(),
+          {"for servers: the formed cluster idles this long before time 0, and that traffic is not counted. "
+           "Consecutive seeds spread over a range such as \"0s..30s\". Let it cover the slowest timer",
+           "up to a few seconds"});
   TypedKey<std::int64_t> repeat =
       add("repeat", whole_number(1, 1'000'000, 20),
           {"`hearsay run` makes this many runs, with seed, seed + 1, …, unless it has --repeat or --stop-at. "

@@ -1,0 +1,35 @@
+#include <gtest/gtest.h>
+
+#include "programs/workload/generator.hpp"
+#include "questions/tests/timer_period.hpp"
+#include "runner/load.hpp"
+
+namespace hearsay::questions {
+namespace {
+
+TEST(AgeOfACluster, SixSeedsInARowReachEachQuarterOfTheRange) {
+  scenario::Scenario aged =
+      runner::load_text("run.age = '10s..50s'\n[nodes]\ncommand = 'it'\nport = 1", "it.toml", {});
+  for (std::uint64_t first = 0; first < 200; ++first) {
+    std::set<Duration> quarters;
+    for (aged.seed = first; aged.seed < first + 6; ++aged.seed)
+      quarters.insert(workload::idle_time(aged) / (10 * kSecond));
+    EXPECT_EQ(quarters, (std::set<Duration>{1, 2, 3, 4}));
+  }
+  EXPECT_THROW(runner::load_text("run.age = '1s'", "it.toml", {}), InputError);
+}
+
+TEST(AgeOfACluster, ItsRangeCoversTheSlowestTimer) {
+  const auto range_for = [](Duration period) {
+    std::vector<Tick> sent;
+    for (Tick at = 0; at < kTimeToSeeTimers; at += period) sent.push_back(at);
+    return period_of_timers(sent);
+  };
+  EXPECT_EQ(range_for(kSecond), 30 * kSecond);
+  EXPECT_EQ(range_for(30 * kSecond), 30 * kSecond);
+  EXPECT_EQ(range_for(kMinute + kMillisecond), kMinute);
+  EXPECT_EQ(range_for(2 * kMinute), 2 * kMinute);
+}
+
+}  // namespace
+}  // namespace hearsay::questions
