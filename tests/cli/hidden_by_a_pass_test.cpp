@@ -109,5 +109,18 @@ TEST_F(HiddenByAPass, AFixedProgramNeedNotWriteAnAssertion) {
   EXPECT_EQ(here({"run", "it.toml", "--repeat=1"}).exit_code, 0);
 }
 
+TEST_F(HiddenByAPass, AVerySlowDetectorWarns_UnlessTheDescriptionAllowsIt) {
+  const std::string step = "heard = now if now - newest < 320 else heard; beat(now)";
+  describe(step);
+  EXPECT_THAT(tried("dead machine"), HasSubstr("slow-detection"));
+  describe(step, "clients.quiet = '6m'");
+  EXPECT_THAT(tried("dead machine"), AllOf(HasSubstr("\"pass\""), Not(HasSubstr("slow-detection"))));
+}
+
+TEST_F(HiddenByAPass, AFaultLastsUntilAQuietServerSends) {
+  describe("heard = now; turn % 120 or beat(now)");
+  EXPECT_THAT(tried("copies"), AllOf(HasSubstr("\"pass\""), Not(HasSubstr("does not apply: nodes sent"))));
+}
+
 }  // namespace
 }  // namespace hearsay::cli

@@ -29,11 +29,16 @@ namespace {
 
 using TestEnd = record::Test::End;
 
-/// Whether the nodes sent messages, but the faults hit none. The extra rows are long, and their faults may
-/// repeat: they cannot be aimed.
+bool is_quiet(const TestResult& result) {
+  return result.outcome.messages.sent < static_cast<std::uint64_t>(result.outcome.duration / kSecond);
+}
+
+/// Whether the faults hit nothing, although the nodes send messages, or are servers whose next ones may come
+/// later. The extra rows are long, and their faults may repeat: they cannot be aimed.
 bool misses(const Test& row, const TestResult& result) {
   const std::vector<measure::Evidence>& faults = result.outcome.faults;
-  return !row.is_extra && !row.test.steps.empty() && result.is_judged() && result.outcome.messages.sent > 0 &&
+  return !row.is_extra && !row.test.steps.empty() && result.is_judged() &&
+         (result.outcome.messages.sent > 0 || (result.scenario.programs.server && row.test.nodes > 1)) &&
          std::ranges::none_of(faults, [](const measure::Evidence& fault) { return fault.hit > 0; });
 }
 
@@ -73,9 +78,7 @@ std::string signature_of_loss(const TestResult& result) {
 }
 
 bool needs_aim(const Test& row, const TestResult& result) {
-  const bool has_other_traffic =
-      !row.if_idle.empty() &&
-      result.outcome.messages.sent >= static_cast<std::uint64_t>(result.outcome.duration / kSecond);
+  const bool has_other_traffic = !row.if_idle.empty() && !is_quiet(result);
   return (misses(row, result) && !has_other_traffic) || is_too_short(row, result);
 }
 
@@ -294,6 +297,13 @@ std::optional<Confirmed> FixedRows::run_aimed(const Confirmed& first) {
   runner::ProgressLine line(tester_.listener);
   line.say(row.name + ": repeating with a longer fault");
   Duration length = (missed.outcome.duration / kSecond + 1) * kSecond;
+  // A server that pings every few minutes needs several such rounds. Its idle time is cheap, unless it is
+  // polled.
+  constexpr std::uint64_t kWorkOfWait = 30'000;
+  if (subject_.server() && is_quiet(missed))
+    length = std::max(
+        length,
+        std::min(10 * kMinute, static_cast<Duration>(kWorkOfWait / (tester_.work_of_second + 1)) * kSecond));
   if (is_too_short(row, missed)) {
     constexpr Duration kLongTimeout = 3 * kMinute;
     length = std::max(length, kLongTimeout);

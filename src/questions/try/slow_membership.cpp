@@ -29,7 +29,10 @@ void SlowMembership::plan(const std::vector<Test>& rows) {
 
 void SlowMembership::look_at(Confirmed& run) {
   if (!tester_.trial.has_virtual_time || !tester_.subject.has_members()) return;
-  if (run.row.name == kDeadMachine) note_dead_machine(run);
+  if (run.row.name == kDeadMachine) {
+    note_dead_machine(run);
+    warn_of_slow_detection(run);
+  }
   if (run.row.name == kFrozenNode) compare_with_dead_machine(run);
   if (run.row.name == kLateRestart) try_longer_uptime(run);
 }
@@ -37,6 +40,18 @@ void SlowMembership::look_at(Confirmed& run) {
 void SlowMembership::note_dead_machine(const Confirmed& run) {
   dead_machine_.reset();
   detection_ = run.result.longest(checks::kDetection);
+}
+
+/// TCP gives up on a dead machine after about 15 minutes, which hides a failure detector that does not work.
+void SlowMembership::warn_of_slow_detection(const Confirmed& run) {
+  const Duration time = detection_.value_or(0);
+  const Duration allowed = std::max(5 * kMinute, tester_.subject.quiet());
+  const scenario::Expectation* const own = scenario::expectation_on(checks::kDetection, tester_.subject.file);
+  if (time <= allowed || (own != nullptr && own->condition.holds(static_cast<double>(time)))) return;
+  tester_.warn("slow-detection", with_bound(run, "detection <= " + format_duration(allowed)),
+               fmt::format("the nodes noticed a dead machine only after {}. Does the failure detector work? "
+                           "If so, allow that time with \"quiet\" in [clients]",
+                           rounded_duration(time)));
 }
 
 std::optional<Confirmed> SlowMembership::run_test(Test row) {

@@ -23,6 +23,7 @@ class SlowMembership {
  private:
   void compare_with_dead_machine(const Confirmed& frozen);
   void try_longer_uptime(Confirmed& restart);
+  void warn_of_slow_detection(const Confirmed& run);
   void note_dead_machine(const Confirmed& run);
   std::optional<Confirmed> run_test(Test row);
 
