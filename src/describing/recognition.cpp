@@ -73,7 +73,7 @@ class Recognition {
       if (const Member* const port = asks.find("port");
           port != nullptr && scenario::server_of(read_.programs, node).port == 0)
         table_of_node(tree_, read_, node).put(*port);
-    tree_ = with(tree_, {"values", "files", "absent", "login", "headers"});
+    tree_ = with(tree_, {"values", "files", "absent", "outside", "login", "headers"});
   }
 
   void finish() {
@@ -114,7 +114,8 @@ class Recognition {
         const Member* const member = asks.find(key);
         if (member == nullptr) continue;
         Table added = {{*member}};
-        Table& service = key == "absent" ? tree.table_at("nodes") : table_of_node(tree, read_, node);
+        Table& service =
+            key == "absent" || key == "outside" ? tree.table_at("nodes") : table_of_node(tree, read_, node);
         scenario::merge_nodes(added, std::move(service));
         service = std::move(added);
       }

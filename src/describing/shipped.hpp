@@ -13,8 +13,9 @@ struct KnownServer {
   std::string_view program;
   std::string_view verb;  // its first argument, which users may leave out
   std::string_view install;
-  std::string_view like = program;  // whose description it has
-  std::string_view runs = program;  // the program of its nodes
+  std::string_view like = program;   // whose description it has
+  std::string_view runs = program;   // the program of its nodes
+  std::string_view upstream = runs;  // Its makers call that program so.
 };
 
 inline constexpr std::array kKnownServers = {
@@ -28,7 +29,8 @@ inline constexpr std::array kKnownServers = {
     KnownServer{"valkey-sentinel", "", "Valkey's makers and conda-forge have builds", "redis-sentinel",
                 "valkey-server"},
     KnownServer{"nats-server", "", "on Debian and Ubuntu: apt install nats-server"},
-    KnownServer{"prometheus-alertmanager", "", "on Debian and Ubuntu: apt install prometheus-alertmanager"}};
+    KnownServer{"prometheus-alertmanager", "", "on Debian and Ubuntu: apt install prometheus-alertmanager",
+                "prometheus-alertmanager", "prometheus-alertmanager", "alertmanager"}};
 
 /// The text of a file below scenarios/servers, such as "serf.toml". Empty if there is none.
 std::string_view shipped_file(std::string_view name);

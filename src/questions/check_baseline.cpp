@@ -9,8 +9,6 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "programs/checks/flaws.hpp"
-#include "programs/checks/kinds.hpp"
 #include "questions/check_sides.hpp"
 #include "questions/compared_runs.hpp"
 #include "questions/earlier_presets.hpp"
@@ -88,48 +86,6 @@ std::string commit_rule(const Scenario& scenario) {
   return scenario.cluster.commit == scenario::CommitRule::all ? "all" : "alive";
 }
 
-bool names_invariant(const Keys& keys, const std::string& name) {
-  return std::ranges::any_of(keys, [part = ".invariants." + name + '.'](const auto& key) {
-    return key.first.find(part) != std::string::npos;
-  });
-}
-
-/// Returns the invariants that the description of a known server has gained since the baseline.
-std::set<std::string> gained_invariants(const Block& before, const Comparison& work) {
-  std::set<std::string> all;
-  for (const scenario::Server* server : scenario::servers_in(work.scenario.programs))
-    for (const auto& [name, ask] : server->invariants) {
-      const bool is_shipped = ask.where.file.starts_with("the known server ") ||
-                              (work.scenario.files.empty() && ask.where.file == work.scenario.file);
-      // The keys lack what Hearsay adds to containers. Each baseline with Nomad's "leader" counts waivers.
-      const bool is_new_in_container = server->container && server->container->recognized == "nomad" &&
-                                       name == "leader" &&
-                                       !before.figures.named.contains(std::string(checks::kWaived));
-      if (!names_invariant(before.keys, name) &&
-          (names_invariant(work.keys, name) ? is_shipped : is_new_in_container))
-        all.insert(name);
-    }
-  return all;
-}
-
-/// To ignore its findings would not do: a run waits for each invariant, which changes its times and traffic.
-void leave_out_invariant(const std::string& name, Comparison& work) {
-  scenario::Programs& programs = work.scenario.programs;
-  for (auto* server : {&programs.server, &programs.ungrouped})
-    if (*server) (*server)->invariants.erase(name);
-  for (scenario::Group& group : programs.groups)
-    if (group.server) group.server->invariants.erase(name);
-  std::erase_if(work.scenario.expectations, [&](const scenario::Expectation& each) {
-    return each.source != scenario::Expectation::Source::written && each.condition.figure != nullptr &&
-           !checks::why_not(*each.condition.figure, work.scenario).empty();
-  });
-  const std::string key = "nodes.invariants." + name;
-  if (std::erase_if(work.keys, [&](const auto& each) { return each.first.starts_with(key + '.'); }) > 0)
-    work.set.push_back(key + "=false");
-  work.gaps.push_back(fmt::format(
-      "the baseline lacks the invariant {}, so this check runs without it; --update adds it", quote(name)));
-}
-
 }  // namespace
 
 void compare_keys(Block& before, const CheckTerms& terms, Comparison& work) {
@@ -205,7 +161,7 @@ void attach_baseline(const Baseline& baseline, const CheckTerms& terms, std::vec
   for (Comparison& work : all) {
     const auto found = baseline.find(work.scenario.name);
     if (found == baseline.end()) continue;
-    for (const std::string& name : gained_invariants(found->second, work)) leave_out_invariant(name, work);
+    leave_out_gained_invariants(found->second, work);
     attach(found->second, terms, work);
     for (const std::string& why : mismatches(found->second, work.scenario))
       problems.push_back(

@@ -13,6 +13,9 @@ void attach(baseline::Block before, const CheckTerms& terms, Comparison& work);
 /// scenario.
 void compare_keys(baseline::Block& before, const CheckTerms& terms, Comparison& work);
 
+/// Removes the invariants that a known server has gained since an earlier release measured the baseline.
+void leave_out_gained_invariants(const baseline::Block& before, Comparison& work);
+
 /// Says why the scenario cannot be compared with the block: "cluster.nodes is 5 and was 3".
 std::vector<std::string> mismatches(const baseline::Block& before, const scenario::Scenario& scenario);
 

@@ -196,7 +196,7 @@ class ChainLoader {
                                : path.has_parent_path() ? path
                                                         : "." / path;
       if (const std::optional<std::string> text = known_.describe_server(program.string(), !has_command_))
-        return parse_toml(*text, "the known server " + program.filename().string());
+        return parse_toml(*text, kFileOfKnownServer + program.filename().string());
     }
     if (extension.text.find_first_of("./") == std::string::npos && !fs::exists(path, error) && !error)
       refuse(path, extension, "no such file or known server" + suggestion(extension.text, known_.servers));

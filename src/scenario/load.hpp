@@ -11,6 +11,9 @@
 
 namespace hearsay::scenario {
 
+/// The place of a key from a shipped description has this, and the name of the server, as its file.
+inline constexpr const char* kFileOfKnownServer = "the known server ";
+
 struct Loaded {
   Table tree;
   std::vector<std::filesystem::path> files;  ///< all that were read, by their canonical paths

@@ -135,6 +135,7 @@ Programs read_programs(Fields fields, Fields& top, const Known& known, Members& 
   fields.read(keys.pinned, programs.pins_images);
   fields.take(keys.secrets);  // `reveal_secrets` has read it.
   fields.read(keys.absent, programs.absent);
+  fields.read(keys.outside, programs.outside);
   fields.read(keys.expires, programs.expires);
   if (fields.read(keys.coverage, programs.coverage)) programs.stop_within = 10 * kSecond;
   fields.read(keys.stop_within, programs.stop_within);

@@ -115,13 +115,14 @@ TEST_F(Servers, TheResultNamesWhatTheyTriedToReachOutside) {
               HasSubstr("programs tried to reach \"localhost:443\" outside of the cluster"));
 }
 
-TEST_F(Servers, NomadMayLookForConsul) {
+TEST_F(Servers, AnAddressThatServersAreKnownToTryGivesNoWarning) {
   const Ended ended = command("run", R"(
 cluster.nodes = 2
 run.length = "1s"
 [nodes]
 command = "bash -c '(: </dev/tcp/127.0.0.1/8500); (: </dev/tcp/127.0.0.1/443); echo started; exec sleep 999'"
 port    = 4646
+outside = "localhost:8500"
 ready   = { log = 'started' }
 invariants.up = { run = "true" }
 )");

@@ -43,24 +43,20 @@ void replace_program(scenario::Node& node, bool is_command, std::string_view pro
     line->text.replace(0, program.size(), path);
 }
 
-/// Its makers ship Alertmanager under this name, and Debian under a longer one.
-constexpr std::string_view kAlertmanager = "alertmanager";
-
 /// Returns null if a name or a path means no known server.
-const KnownServer* server_called(const std::filesystem::path& word) {
-  const std::string name = word.filename();
-  const std::string_view program = word.has_parent_path() && name != kAlertmanager
-                                       ? std::string_view(name)
-                                       : describing::program_called(name);
-  const auto* const known = std::ranges::find(kKnownServers, program, &KnownServer::program);
-  return known == kKnownServers.end() ? nullptr : known;
+const KnownServer* server_called(const std::string& word) {
+  const std::string name = std::filesystem::path(describing::program_called(word)).filename();
+  for (const auto field : {&KnownServer::program, &KnownServer::upstream})
+    if (const auto* const known = std::ranges::find(kKnownServers, name, field); known != kKnownServers.end())
+      return known;
+  return nullptr;
 }
 
 std::filesystem::path program_to_start(const KnownServer& known, std::filesystem::path word) {
-  if (&known != server_called(kAlertmanager)) return word.replace_filename(known.runs);
-  if (word.has_parent_path()) return word;
+  if (word.has_parent_path())
+    return word.filename() == known.upstream ? word : word.replace_filename(known.runs);
   const auto is_on_path = [](std::string_view name) { return !installed_file(std::string(name)).empty(); };
-  return !is_on_path(known.runs) && is_on_path(kAlertmanager) ? kAlertmanager : known.runs;
+  return !is_on_path(known.runs) && is_on_path(known.upstream) ? known.upstream : known.runs;
 }
 
 }  // namespace

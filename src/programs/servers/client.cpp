@@ -131,13 +131,8 @@ std::string ServerClient::outside() const {
   std::set<std::string> all;
   for (const host::net::Stack* stack : cluster_.stacks())
     all.insert(stack->outside().begin(), stack->outside().end());
-  // Nomad looks for Consul even if told not to use it. That matters only if no cluster forms.
-  const auto is_nomad = [](const scenario::Server* each) {
-    constexpr std::uint16_t kPortOfNomad = 4646;
-    return each->port == kPortOfNomad || (each->container && each->container->recognized == "nomad");
-  };
-  if (history_.has_formed() && std::ranges::any_of(scenario::servers_in(programs_), is_nomad))
-    all.erase("localhost:8500");
+  if (history_.has_formed())  // Until then, even these may explain why no cluster forms.
+    for (const std::string& known : programs_.outside) all.erase(known);
   std::vector<std::string_view> shown(all.begin(), all.end());
   shown.resize(std::min(shown.size(), host::net::Stack::kMostOutside));
   return all.empty()

@@ -20,8 +20,7 @@ bool lacks_members_and_data(const scenario::Programs& programs) {
 }
 
 bool writes_by_publishing(const scenario::Programs& programs) {
-  return programs.server && programs.server->write &&
-         programs.server->write->text.starts_with("PUBLISH news ");
+  return programs.server && programs.server->write && programs.server->write->text.starts_with("PUBLISH ");
 }
 
 }  // namespace

@@ -311,6 +311,10 @@ struct NodesKeys : KeysOfTable {
           {"the paths of files that nodes cannot open, as if they did not exist; that saves time if a server "
            "reads one very often",
            "none"});
+  TypedKey<std::vector<std::string>> outside = add("outside", one_or_more(plain_text("localhost:8500")),
+                                                   {"addresses outside of the cluster that servers are known "
+                                                    "to try. They stay unreachable, but give no warning",
+                                                    "none"});
   TypedKey<Duration> expires =
       add("expires", duration(1, "20s"), {"nodes may drop a write that is older than this", "never"});
   TypedKey<Duration> stop_within =
