@@ -22,10 +22,7 @@ class SuiteCheck {
     begin(listener);
     for (std::size_t i = 0; i < all_.size(); ++i)
       if (open_.contains(i)) look_at(i);
-    while (!open_.empty() && !has_failed_ && !runner_.interrupted())
-      extend(std::ranges::max_element(open_, {}, [this](const auto& each) {
-               return urgency_of(each.first);
-             })->first);
+    for (std::optional<std::size_t> next; !runner_.interrupted() && (next = most_urgent());) extend(*next);
     for (const auto& [i, runs] : open_)
       if (looks_worse(checked_[i].check.value()) || lacks_first_runs(runs))
         judge(i, runner_.interrupted() ? "the command was interrupted" : "another scenario has regressed");
@@ -39,7 +36,7 @@ class SuiteCheck {
     for (std::size_t i = 0; i < all_.size() && !runner_.interrupted(); ++i) {
       if (all_[i].lacks_baseline() || storming.contains(all_[i].scenario.programs.command)) continue;
       try {
-        CheckedRuns runs(runner_, all_[i], terms_, listener);
+        CheckedRuns runs(runner_, all_, i, terms_, listener);
         runs.begin();
         if (!runs.has_both_sides()) continue;
         if (runs.has_storm()) storming.insert(all_[i].scenario.programs.command);
@@ -67,6 +64,9 @@ class SuiteCheck {
   void look_at(std::size_t i) {
     const report::Check& check = judge(i, "");
     if (open_.at(i).next_look(check, all_.size()) > 0 || lacks_first_runs(open_.at(i))) return;
+    has_new_failure_ |= std::ranges::any_of(check.changes, [](const regression::Change& each) {
+      return each.is_worse() && each.kind == regression::Kind::signature;
+    });
     has_failed_ |= check.verdict == verdict::Verdict::fail;
     open_.erase(i);
   }
@@ -78,6 +78,21 @@ class SuiteCheck {
         runs.most_runs(all_.size()), why_cut_short));
     check.result.spent = runs.spent();
     return check;
+  }
+
+  /// After a failure, only a frequent new failure is worth more runs, unless one is proved already. It may be
+  /// the cause.
+  std::optional<std::size_t> most_urgent() const {
+    const auto may_be_the_cause = [this](const regression::Change& each) {
+      return !has_new_failure_ && each.reason == regression::Reason::new_failure &&
+             each.evidence.loss == regression::Strength::likely;
+    };
+    std::optional<std::size_t> most;
+    for (const auto& [i, runs] : open_)
+      if ((!has_failed_ || std::ranges::any_of(checked_[i].check.value().changes, may_be_the_cause)) &&
+          (!most || urgency_of(i) > urgency_of(*most)))
+        most = i;
+    return most;
   }
 
   /// A new failure says most about its cause. Of scenarios that look alike, the one with the most runs is
@@ -96,6 +111,7 @@ class SuiteCheck {
   std::map<std::size_t, CheckedRuns> open_;
   std::size_t parts_ = 0;  // They share the chance of a false alarm.
   bool has_failed_ = false;
+  bool has_new_failure_ = false;
 };
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "base/shown.hpp"
 #include "questions/check_sides.hpp"
 #include "questions/checked_runs.hpp"
+#include "results/regression/unpaired_test.hpp"
 #include "results/verdict/doubt.hpp"
 
 namespace hearsay::questions {
@@ -63,12 +64,12 @@ NewBaseline baseline_of(const CheckedRuns& runs, const baseline::Baseline& old, 
   check.verdict = check.reasons.empty() ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
   check.visible_share = 0;
   if (const std::uint64_t least = regression::least_runs(error); samples.runs() < least)
-    check.warnings.push_back(
-        fmt::format("no check can pass against only {}; measure with --repeat {} or more",
-                    shown_count(samples.runs(), "run"), least));
+    check.warnings.push_back(fmt::format("no check can pass against only {}; measure with --repeat {}",
+                                         shown_count(samples.runs(), "run"),
+                                         std::max<std::uint64_t>(least, regression::kFirstRuns)));
   if (samples.pace.empty() && samples.versions > 0)
     check.warnings.emplace_back(
-        "at least half of the versions are lost, so hearsay check will not compare the latency");
+        "at least half of the versions are lost or late, so hearsay check will not compare the latency");
   return made;
 }
 
@@ -98,7 +99,7 @@ std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vec
   for (std::size_t i = 0; i < all.size() && !runner.interrupted(); ++i) {
     scenarios += old.contains(all[i].scenario.name) ? 0 : 1;
     try {
-      if (CheckedRuns runs(runner, all[i], terms, listener); runs.begin()) begun.emplace(i, std::move(runs));
+      if (CheckedRuns runs(runner, all, i, terms, listener); runs.begin()) begun.emplace(i, std::move(runs));
     } catch (...) {
       made[i].thrown = std::current_exception();
     }

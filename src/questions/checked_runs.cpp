@@ -38,6 +38,15 @@ class LaterBatch final : public runner::Forwarding<runner::Watch> {
 
 }  // namespace
 
+CheckedRuns::CheckedRuns(runner::Runner& runner, const std::vector<Comparison>& all, std::size_t index,
+                         const CheckTerms& terms, runner::Listener& listener)
+    : runner_(runner),
+      work_(all[index]),
+      title_(work_.scenario.name +
+             (all.size() > 1 ? fmt::format(" (scenario {} of {})", index + 1, all.size()) : "")),
+      terms_(terms),
+      listener_(listener) {}
+
 bool CheckedRuns::begin() {
   if (work_.measure_older) {
     std::optional<baseline::Block> before = work_.measure_older();
@@ -51,7 +60,7 @@ bool CheckedRuns::extend_to(std::uint32_t runs) {
   const runner::Stopwatch stopwatch;
   if (!work_.scenario.programs.command.empty())
     run_programs(runs);
-  else if (auto all = runner::run_merged(runner_, work_.scenario, runs, listener_, work_.scenario.name))
+  else if (auto all = runner::run_merged(runner_, work_.scenario, runs, listener_, title_))
     now_ = std::move(all);
   spent_ += stopwatch.passed();
   if (work_.before && now_) need_same_time(work_.before->time, time_of(*now_));
@@ -89,7 +98,7 @@ void CheckedRuns::run_in_turns(const std::vector<Side>& sides, std::uint32_t run
   const auto made = [](const Side& side) { return side.runs->has_value() ? side.runs->value().runs : 0; };
   std::uint32_t left = 0;
   for (const Side& side : sides) left += runs - std::min(runs, made(side));
-  runner::Progress progress(listener_, std::nullopt, left, work_.scenario.name);
+  runner::Progress progress(listener_, std::nullopt, left, title_);
   bool goes_on = true;
   std::uint32_t next = made(sides.back());
   for (std::uint32_t done = 0; done < left && goes_on && !runner_.interrupted();) {

@@ -10,8 +10,8 @@ namespace hearsay::questions {
 /// returns false if it is interrupted. The whole runs so far stay.
 class CheckedRuns {
  public:
-  CheckedRuns(runner::Runner& runner, Comparison work, const CheckTerms& terms, runner::Listener& listener)
-      : runner_(runner), work_(std::move(work)), terms_(terms), listener_(listener) {}
+  CheckedRuns(runner::Runner& runner, const std::vector<Comparison>& all, std::size_t index,
+              const CheckTerms& terms, runner::Listener& listener);
 
   /// Makes the first runs.
   bool begin();
@@ -43,6 +43,7 @@ class CheckedRuns {
 
   runner::Runner& runner_;
   Comparison work_;
+  std::string title_;  // in the line of progress
   const CheckTerms& terms_;
   runner::Listener& listener_;
   std::optional<measure::Outcome> now_;

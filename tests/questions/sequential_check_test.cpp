@@ -149,5 +149,24 @@ TEST_F(SequentialCheck, AnInterruptionKeepsWhatIsDecided_AndPassesNothingElse) {
   EXPECT_FALSE(all[2].check);
 }
 
+TEST_F(SequentialCheck, AFrequentNewFailureIsDecidedAlthoughAnotherScenarioHasFailed) {
+  bool is_new = false;
+  ScriptedRunner runner([&](const scenario::Scenario& each) {
+    measure::Outcome run = outcome_with(each);
+    run.programs.value().measure("detection").add(is_new && each.name == "slow" ? kMinute : kSecond);
+    if (is_new && each.name != "slow" && each.seed % 2 == 0) add_finding(run, "missing", {.flaw = {"odd"}});
+    return run;
+  });
+  Comparison work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
+                     .keys = {},
+                     .runs = 6,
+                     .adds_runs = true};
+  work.before = measure_baseline(runner, {work}, {}, {}).at(0).block;
+  std::vector both = {work, work};
+  both[0].scenario.name = "slow";
+  is_new = true;
+  for (const Checked& each : check(runner, both, {})) EXPECT_EQ(each.check.value().verdict, Verdict::fail);
+}
+
 }  // namespace
 }  // namespace hearsay::questions

@@ -161,10 +161,13 @@ void follow_worlds(const Baseline& baseline, const CheckOptions& options, std::v
 void tell_missing(const Baseline& baseline, const std::vector<Comparison>& all, const CheckOptions& options) {
   const auto is_folder = [](const std::string& path) { return std::filesystem::is_directory(path); };
   if (std::ranges::none_of(options.paths, is_folder)) return;
+  std::vector<std::string_view> names;
   for (const auto& [name, block] : baseline)
     if (std::ranges::find(all, name, [](const Comparison& work) { return work.scenario.name; }) == all.end())
-      options.outputs.say_line(
-          fmt::format("{} also has {}, which was not checked", options.baseline, quote(name)));
+      names.emplace_back(name);
+  if (!names.empty())
+    options.outputs.say_line(fmt::format("{} also has {}, which {} not checked", options.baseline,
+                                         listed(names, "and"), names.size() == 1 ? "was" : "were"));
 }
 
 /// A dry run and a small update name each scenario, since no results follow.

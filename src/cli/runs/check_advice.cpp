@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "cli/input/variants.hpp"
 #include "programs/checks/judge.hpp"
+#include "programs/checks/kinds.hpp"
 #include "results/regression/unpaired_test.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/written.hpp"
@@ -34,6 +35,21 @@ CheckOptions as_in_baseline(CheckOptions options, const Comparison& work) {
   if (options.overrides.loss)
     options.overrides.loss = before.contains(kLossKey) ? std::optional(before.at(kLossKey)) : std::nullopt;
   return options;
+}
+
+std::string remark_on_accepting(const report::Checks& all) {
+  const auto is_fix = [](const regression::Change& each) {
+    return each.kind == regression::Kind::signature && each.status == regression::Status::better;
+  };
+  for (const report::Check& check : all.all) {
+    if (checks::storm_in(check.result.outcome) != nullptr)
+      return "An update ends no storm, so it may take hours.";
+    if (const regression::Change* const worst = report::most_telling(check.changes);
+        worst != nullptr && worst->kind != regression::Kind::signature &&
+        std::ranges::any_of(check.changes, is_fix))
+      return "What is worse may be the price of the fix.";
+  }
+  return "";
 }
 
 /// Alone, a scenario would lose the folder that tells it from its namesakes.
@@ -102,7 +118,7 @@ std::vector<report::NextStep> next_steps(const std::vector<Comparison>& all, con
                                "again without --repeat."}
             : report::NextStep{"Decide", command_of(options, advised)});
   if (looks_worse && options.against.empty())
-    steps.push_back({"Accept", command_of(options, to_accept) + " --update"});
+    steps.push_back({"Accept", command_of(options, to_accept) + " --update", remark_on_accepting(checks)});
   else if (has_improved && options.against.empty())
     steps.push_back({"Lock in", command_of(options, to_accept) + " --update",
                      "Commit the new baseline. Until then, losing this improvement would pass."});

@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/annotate.hpp"
+#include "programs/checks/kinds.hpp"
 #include "results/report/notes_text.hpp"
 #include "runner/interrupt.hpp"
 
@@ -34,6 +35,9 @@ int add_to_report(const Comparison& work, questions::Checked checked, const Chec
   if (checked.check) {
     checked.check->result.command = command;
     checked.check->show = command_to_show(work, options);
+    if (const measure::Outcome& outcome = checked.check->result.outcome; checks::storm_in(outcome) != nullptr)
+      checked.check->show +=
+          fmt::format(" --set clients.budget={}", outcome.programs.value().work);  // It must end, too.
     checks.all.push_back(*std::move(checked.check));
     return kPass;
   }

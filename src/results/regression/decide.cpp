@@ -32,6 +32,13 @@ struct Range {
   const Evidence& at_worst;
 };
 
+/// Whether a gain means something. The traffic of a whole run also falls if the run is only shorter, or is
+/// scaled down.
+bool is_worth_telling(const Metric& metric) {
+  if (metric.kind == Kind::time) return metric.before - metric.now >= kShortestWait;
+  return metric.kind != Kind::count || !metric.figure->grows_with_run;
+}
+
 /// The only place that gives a status. The first rule that applies wins.
 std::pair<Status, Reason> decide(const Weighed& weighed, Range range, const Terms& terms) {
   const Metric& metric = weighed.metric;
@@ -48,8 +55,7 @@ std::pair<Status, Reason> decide(const Weighed& weighed, Range range, const Term
   if (metric.holds) return {Status::same, Reason::bound_holds};
   if (metric.gap) return {Status::not_compared, *metric.gap};
   if (weighed.excuse) return {Status::excused, *weighed.excuse};
-  if (weighed.evidence.gain >= Strength::likely &&
-      (metric.kind != Kind::time || metric.before - metric.now >= kShortestWait))
+  if (weighed.evidence.gain >= Strength::likely && is_worth_telling(metric))
     return {Status::better, Reason::significant};
   return {Status::same, Reason::no_evidence};
 }

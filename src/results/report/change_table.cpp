@@ -34,10 +34,12 @@ auto place_of(const ChangeRow& row) {
   const Change& change = *row.change;
   const bool is_new =
       is_signature(change) && change.status >= Status::undecided && change.reason != Reason::cut_short;
-  return std::tuple(!is_new, -static_cast<int>(change.status),
-                    change.is_undecided() && change.evidence.loss == regression::Strength::hint,
-                    change.is_traffic() ? 5 : kByKind.at(static_cast<std::size_t>(change.kind)),
-                    is_new && change.figure != nullptr ? -change.figure->gravity : 0);
+  return std::tuple(
+      !is_new,
+      -static_cast<int>(is_signature(change) ? std::max(change.status, Status::not_compared) : change.status),
+      change.is_undecided() && change.evidence.loss == regression::Strength::hint,
+      change.is_traffic() ? 5 : kByKind.at(static_cast<std::size_t>(change.kind)),
+      is_new && change.figure != nullptr ? -change.figure->gravity : 0);
 }
 
 double relative_size(const Change& change) {
@@ -55,10 +57,8 @@ std::string word_for_worse(const Change& change) {
   if (change.reason == Reason::new_expectation) return "new, and fails";
   if (change.reason == Reason::no_longer_measured) return "no longer checked";
   if (!is_signature(change) || change.before > 0) return "worse";
-  return change.reason == Reason::significant &&
-                 (change.figure == nullptr || change.figure->counts_findings())
-             ? "new warning"
-             : "new failure";
+  if (change.reason != Reason::significant) return "new failure";
+  return change.figure == nullptr ? "new warning" : "new";
 }
 
 std::string status_cell(const ChangeRow& row) {
@@ -66,7 +66,7 @@ std::string status_cell(const ChangeRow& row) {
   switch (change.status) {
     case Status::worse:
       return word_for_worse(change) +
-             (row.undecided.empty() ? "" : fmt::format("; ? in {} more", row.undecided.size()));
+             (row.undecided.empty() ? "" : fmt::format("; maybe in {} more", row.undecided.size()));
     case Status::undecided:
       return change.reason == Reason::new_failure
                  ? "new, but undecided"
