@@ -115,5 +115,14 @@ TEST_F(CheckStatus, AStormEndsItsFirstRun_ButNoUpdate) {
   EXPECT_EQ(command("check", storm, {"--update", "--repeat=1"}).exit_code, 0);
 }
 
+TEST_F(CheckStatus, ASavedBaselineKeepsTheRateOfAPhase) {
+  const std::string saved = HEARSAY_SOURCE_DIR "/tests/support/released/during-8";
+  const Ended ended = hearsay({"check", saved + ".toml", "--baseline", saved + ".json", "--json=-"});
+  EXPECT_EQ(ended.exit_code, 0);
+  const nlohmann::json bound = nlohmann::json::parse(ended.out).at(0)["check"]["metrics"].back();
+  EXPECT_EQ(bound["metric"], "commit_latency.p50 <= 150ms during late");
+  EXPECT_EQ(bound["baseline"], 1);
+}
+
 }  // namespace
 }  // namespace hearsay::cli
