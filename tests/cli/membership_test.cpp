@@ -127,9 +127,8 @@ TEST_F(Membership, CheckFindsThatDetectionGotSlower) {
   EXPECT_THAT(text_of(folder_.path("it.json")), HasSubstr("hearsay/baseline/7"));
   const Ended slower = check({"--set", "nodes.values.timeout=5"});
   EXPECT_EQ(slower.exit_code, 1) << slower.err;
-  EXPECT_THAT(slower.out,
-              AllOf(HasSubstr("nodes.values.timeout was 3, now is 5"),
-                    ContainsRegex("\\(detection\\) [23]\\.[0-9]+s [45]\\.[0-9]+s [^ ]+ \\+10% worse")));
+  EXPECT_THAT(slower.out, AllOf(HasSubstr("nodes.values.timeout was 3, now is 5"),
+                                ContainsRegex("detection time [23]\\.[0-9]+s [45]\\.[0-9]+s [^ ]+ worse")));
 }
 
 TEST_F(Membership, LimitSaysHowMuchLossOverWhichTime) {

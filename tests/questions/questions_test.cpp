@@ -126,7 +126,7 @@ TEST(AskingWhy, NamesTheNextSeedThatLosesVersions) {
   EXPECT_EQ(explain(runner, lossy_program({"seed=1"})).value().other_seeds.value().loses, 7U);
 }
 
-TEST(AskingWhatGotWorse, RunsBothProgramsInTurnsAndGoesOnAfterAnError) {
+TEST(AskingWhatGotWorse, RunsTheOlderProgramFirstAndGoesOnAfterAnError) {
   ScriptedRunner runner([](const Scenario& scenario) {
     if (scenario.programs.command == "./broken") throw CannotRun("it does not start");
     return outcome_with(scenario, scenario.programs.command == "./node" ? 20 : 0);
@@ -141,8 +141,8 @@ TEST(AskingWhatGotWorse, RunsBothProgramsInTurnsAndGoesOnAfterAnError) {
   EXPECT_THROW(std::rethrow_exception(checked[1].thrown), CannotRun);
   EXPECT_NE(checked[2].check.value().verdict, verdict::Verdict::fail);
   for (std::size_t i = 0; i < 100; ++i) {
-    EXPECT_EQ(runner.started[i].programs.command, i % 2 == 0 ? "./older" : "./node");
-    EXPECT_EQ(runner.started[i].seed, runner.started[0].seed + i / 2);
+    EXPECT_EQ(runner.started[i].programs.command, i < 50 ? "./older" : "./node");
+    EXPECT_EQ(runner.started[i].seed, runner.started[0].seed + i % 50);
   }
 }
 

@@ -168,6 +168,7 @@ Drafted text_for_program(const InitOptions& options) {
         questions::entry_of(row).servers == questions::UsedBy::standard
             ? questions::standard_test(runner, probed->subject, options.seed, row, progress_line())
             : questions::test_named(row, probed->subject, options.seed);
+    if (runner::interrupted()) throw runner::Interrupted();
     written.test.is_timed |= probed->subject.is_polled();  // for check and compare
     if (options.row.empty()) return {questions::toml_of(written, probed->subject), ""};
     return {TestFiles(command, probed->subject).text_of(written, place_of(options.name)), ""};

@@ -24,7 +24,7 @@ bool is_short_delay(const scenario::Fault& fault) {
 /// Whether a fault hits none of these nodes.
 bool spares(const scenario::Fault& fault, const std::vector<NodeId>& nodes) {
   if (fault.is_on_messages || fault.effect == scenario::Effect::asks || !fault.has("nodes")) return false;
-  const auto targets = fault.get<scenario::Selector>("nodes");
+  const auto& targets = fault.get<scenario::Selector>("nodes");
   if (targets.kind != scenario::Selector::Kind::ids || targets.random()) return false;
   return std::ranges::none_of(nodes, [&](NodeId node) { return scenario::selects(targets, node); });
 }

@@ -10,7 +10,6 @@
 #include "questions/tests/list.hpp"
 #include "questions/tests/timer_period.hpp"
 #include "questions/try/confirm.hpp"
-#include "runner/interrupt.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -162,8 +161,8 @@ StandardSuite standard_suite(runner::Runner& runner, const Subject& subject, std
 Test standard_test(runner::Runner& runner, const Subject& subject, std::uint64_t seed, std::string_view name,
                    runner::Listener& listener) {
   Test test = SuiteFitter(runner, subject, listener).fit(seed, name).tests.front().row;
-  if (runner.interrupted()) throw runner::Interrupted();
-  if (!test.why_not.empty()) throw InputError("the test " + quote(name) + " does not apply: " + test.why_not);
+  if (!test.why_not.empty() && !runner.interrupted())
+    throw InputError("the test " + quote(name) + " does not apply: " + test.why_not);
   return test;
 }
 
