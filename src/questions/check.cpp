@@ -24,7 +24,7 @@ class SuiteCheck {
       if (open_.contains(i)) look_at(i);
     for (std::optional<std::size_t> next; !runner_.interrupted() && (next = most_urgent());) extend(*next);
     for (const auto& [i, runs] : open_)
-      if (looks_worse(checked_[i].check.value()) || lacks_first_runs(runs))
+      if (looks_worse(checked_[i].check.value()) || runs.lacks_first_runs())
         judge(i, runner_.interrupted() ? "the command was interrupted" : "another scenario has regressed");
     return std::move(checked_);
   }
@@ -33,13 +33,15 @@ class SuiteCheck {
   /// A storm costs as much as 30 runs, and the command fails anyway. So its program gets no further scenario.
   void begin(runner::Listener& listener) {
     std::set<std::string> storming;
+    std::set<std::string> costly;  // Their later scenarios begin with one run, until that traffic is decided.
     for (std::size_t i = 0; i < all_.size() && !runner_.interrupted(); ++i) {
       if (all_[i].lacks_baseline() || storming.contains(all_[i].scenario.programs.command)) continue;
       try {
         CheckedRuns runs(runner_, all_, i, terms_, listener);
-        runs.begin();
+        runs.begin(costly.contains(all_[i].scenario.programs.command));
         if (!runs.has_both_sides()) continue;
         if (runs.has_storm()) storming.insert(all_[i].scenario.programs.command);
+        if (runs.has_become_costly()) costly.insert(all_[i].scenario.programs.command);
         parts_ += regression::parts_of_error(runs.work().before.value().figures, runs.outcome());
         open_.emplace(i, std::move(runs));
       } catch (...) {
@@ -57,13 +59,9 @@ class SuiteCheck {
     open_.erase(i);
   }
 
-  static bool lacks_first_runs(const CheckedRuns& runs) {
-    return runs.outcome().runs < runs.work().runs && !runs.has_storm();
-  }
-
   void look_at(std::size_t i) {
     const report::Check& check = judge(i, "");
-    if (open_.at(i).next_look(check, all_.size()) > 0 || lacks_first_runs(open_.at(i))) return;
+    if (open_.at(i).next_look(check, all_.size()) > 0) return;
     has_new_failure_ |= std::ranges::any_of(check.changes, [](const regression::Change& each) {
       return each.is_worse() && each.kind == regression::Kind::signature;
     });

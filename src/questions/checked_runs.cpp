@@ -8,6 +8,7 @@
 #include "programs/checks/kinds.hpp"
 #include "questions/check_sides.hpp"
 #include "results/regression/alarms.hpp"
+#include "results/regression/amounts.hpp"
 #include "results/regression/unpaired_test.hpp"
 #include "runner/listening.hpp"
 #include "runner/runs_at_once.hpp"
@@ -47,13 +48,13 @@ CheckedRuns::CheckedRuns(runner::Runner& runner, const std::vector<Comparison>& 
       terms_(terms),
       listener_(listener) {}
 
-bool CheckedRuns::begin() {
+bool CheckedRuns::begin(bool only_one) {
   if (work_.measure_older) {
     std::optional<baseline::Block> before = work_.measure_older();
     if (!before) return false;
     attach(*std::move(before), terms_, work_);
   }
-  return extend_to(work_.runs);
+  return extend_to(only_one ? 1 : work_.runs);
 }
 
 bool CheckedRuns::extend_to(std::uint32_t runs) {
@@ -65,6 +66,12 @@ bool CheckedRuns::extend_to(std::uint32_t runs) {
   spent_ += stopwatch.passed();
   if (work_.before && now_) need_same_time(work_.before->time, time_of(*now_));
   return !runner_.interrupted() && now_;
+}
+
+bool CheckedRuns::has_become_costly() const {
+  const regression::Samples::Row& before = work_.before.value().figures.sent;
+  return outcome().programs && !before.empty() &&
+         outcome().messages.sent / outcome().runs > regression::kSeveralTimes * std::ranges::max(before);
 }
 
 bool CheckedRuns::has_storm() const { return now_ && checks::storm_in(*now_) != nullptr; }
@@ -135,6 +142,7 @@ std::uint32_t CheckedRuns::most_runs(std::size_t scenarios) const {
 
 /// A look ends with the baseline's seeds.
 std::uint32_t CheckedRuns::next_look(const report::Check& check, std::size_t scenarios) const {
+  if (lacks_first_runs()) return work_.runs;
   const std::uint32_t made = outcome().runs;
   const auto is_by_statistics = [](const regression::Change& each) {
     return each.is_worse() && each.evidence.loss == regression::Strength::significant;

@@ -13,8 +13,8 @@ class CheckedRuns {
   CheckedRuns(runner::Runner& runner, const std::vector<Comparison>& all, std::size_t index,
               const CheckTerms& terms, runner::Listener& listener);
 
-  /// Makes the first runs.
-  bool begin();
+  /// Makes the first runs, or only one of them.
+  bool begin(bool only_one = false);
 
   /// No run follows a traffic storm.
   bool extend_to(std::uint32_t runs);
@@ -28,6 +28,11 @@ class CheckedRuns {
   const Comparison& work() const { return work_; }
   bool has_both_sides() const { return now_ && work_.before; }
   bool has_storm() const;
+  bool lacks_first_runs() const { return outcome().runs < work_.runs && !has_storm(); }
+
+  /// Whether a program sends several times as much as before, which makes its runs as much slower.
+  bool has_become_costly() const;
+
   const measure::Outcome& outcome() const { return now_.value(); }
   Duration spent() const { return spent_; }
 

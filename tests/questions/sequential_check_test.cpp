@@ -112,9 +112,11 @@ TEST_F(SequentialCheck, AFixGetsTheRunsThatShowIt_AndAnOldFailureIsCalledOld) {
 
 TEST_F(SequentialCheck, MoreTrafficSkipsNoScenario_AndOnlyOneGetsFurtherRuns) {
   std::int64_t packets = 100;
+  std::uint64_t sent = 100;
   ScriptedRunner runner([&](const scenario::Scenario& each) {
     measure::Outcome run = outcome_with(each);
     run.programs.value().measure("connections").add(packets);
+    run.messages.sent = sent;
     return run;
   });
   Comparison work = {.scenario = runner::load_text("[nodes]\ncommand = 'it'\nport = 1", "it.toml", {}),
@@ -127,6 +129,12 @@ TEST_F(SequentialCheck, MoreTrafficSkipsNoScenario_AndOnlyOneGetsFurtherRuns) {
   EXPECT_EQ(both[0].check.value().verdict, Verdict::fail);
   EXPECT_EQ(both[1].check.value().result.outcome.runs, 6U);
   EXPECT_EQ(report::most_telling(both[1].check.value().changes)->reason, regression::Reason::cut_short);
+
+  // Slow runs wait for the verdict on their traffic, but a pass needs all first runs.
+  sent = 900;
+  EXPECT_EQ(check(runner, {work, work}, {})[1].check.value().result.outcome.runs, 1U);
+  packets = 100;
+  EXPECT_EQ(check(runner, {work, work}, {})[1].check.value().result.outcome.runs, 6U);
 }
 
 TEST(Score, IsTheExactProbabilityOfFisher) {
