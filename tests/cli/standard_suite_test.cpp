@@ -82,7 +82,7 @@ TEST_F(StandardJob, FitsTheFaultsToASlowDetector) {
   EXPECT_THAT(file("suite/short-pauses.toml"), HasSubstr("for = \"9."));
   EXPECT_THAT(file("suite/seed-crash.toml"), HasSubstr("restart_after = \"46.9s"));
   EXPECT_THAT(file("suite/partition.toml"), ContainsRegex("^# The cluster is split in two for [0-9]"));
-  ASSERT_EQ(here({"init", "--node=server.toml", "--with=short pauses", "suite/one.toml"}).exit_code, 0);
+  ASSERT_EQ(here({"init", "--node=server.toml", "--with=short-pauses", "suite/one.toml"}).exit_code, 0);
   EXPECT_EQ(file("suite/one.toml"), file("suite/short-pauses.toml"));
 }
 

@@ -21,8 +21,11 @@ TEST(AgeOfACluster, SixSeedsInARowReachEachQuarterOfTheRange) {
 
 TEST(AgeOfACluster, ItsRangeCoversTheSlowestTimer) {
   const auto range_for = [](Duration period) {
-    std::vector<Tick> sent;
-    for (Tick at = 0; at < kTimeToSeeTimers; at += period) sent.push_back(at);
+    std::vector<measure::Journal::Message> sent;
+    for (Tick at = 0; at < kTimeToSeeTimers; at += kSecond)
+      sent.push_back({.from = "n0", .to = "n1", .sent = at, .body = "beat"});
+    for (Tick at = 0; at < kTimeToSeeTimers; at += period)
+      sent.push_back({.from = "n0", .to = "n1", .sent = at, .body = std::string(999, 'x')});
     return period_of_timers(sent);
   };
   EXPECT_EQ(range_for(kSecond), 30 * kSecond);

@@ -253,7 +253,12 @@ void add_init(CLI::App& app, int&) {
                   "Which test to write, such as partition; `list tests` shows all. With standard, "
                   "write a folder of scenarios for `check`")
       ->type_name("TEST")
-      ->transform(CLI::IsMember(rows, CLI::ignore_case).description(""))
+      ->transform(CLI::IsMember(rows,
+                                [](std::string name) {
+                                  std::ranges::replace(name, '-', ' ');
+                                  return lower_case(name);
+                                })
+                      .description(""))
       ->needs(node);
   command.add_flag("--crash", options->subject.crash, "Random faults also kill nodes, as with `try --crash`")
       ->needs(node);

@@ -143,8 +143,10 @@ Test test_among(const std::vector<Test>& rows, std::string_view name) {
   names.reserve(rows.size() + 1);
   for (const Test& row : rows) names.emplace_back(row.name);
   names.push_back(kSearch);
-  throw InputError(fmt::format("there is no test {} for this program and these options; there are {}",
-                               quote(name), listed(names, "and")));
+  throw InputError(
+      fmt::format("there is no test {} for this program and these options; there are {}. `list tests` says "
+                  "who runs each test",
+                  quote(name), listed(names, "and")));
 }
 
 }  // namespace hearsay::questions

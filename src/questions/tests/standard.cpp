@@ -88,19 +88,14 @@ class SuiteFitter {
   }
 
   void measure_timers(Test calm) {
-    struct Sends final : measure::EventSink {
-      void happened(const measure::Event& event) override {
-        if (event.kind == measure::Event::Kind::send) times.push_back(event.at);
-      }
-      void reached(Tick /*now*/) override {}
-      std::vector<Tick> times;
-    } sends;
     line_.say_now("watching the timers");
     calm.test.versions = std::min<std::uint64_t>(calm.test.versions, 1);
     calm.test.length = kTimeToSeeTimers;
-    runner::run_once(runner_, scenario_of(calm, subject_), &sends);
-    std::ranges::sort(sends.times);
-    suite_.oldest = period_of_timers(sends.times);
+    scenario::Scenario idle = scenario_of(calm, subject_);
+    idle.programs.keeps_journal = true;
+    const measure::Outcome run = runner::run_once(runner_, idle);
+    if (run.programs && run.programs->journal)
+      suite_.oldest = period_of_timers(run.programs->journal->messages);
   }
 
   /// Takes the median of a few runs.

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "base/time.hpp"
+#include "measure/journal.hpp"
 
 namespace hearsay::questions {
 
@@ -10,7 +10,7 @@ namespace hearsay::questions {
 inline constexpr Duration kTimeToSeeTimers = 4 * kMinute;
 
 /// Returns a multiple of 30 s, up to two minutes, that covers the slowest timer which the packets show. Any
-/// window of that length has about as many packets as any other. `sent` has their times in order.
-Duration period_of_timers(const std::vector<Tick>& sent);
+/// window of that length has about as many packets and bytes as any other.
+Duration period_of_timers(const std::vector<measure::Journal::Message>& sent);
 
 }  // namespace hearsay::questions

@@ -30,7 +30,9 @@ namespace {
 using TestEnd = record::Test::End;
 
 bool is_quiet(const TestResult& result) {
-  return result.outcome.messages.sent < static_cast<std::uint64_t>(result.outcome.duration / kSecond);
+  const NodeId senders = result.scenario.programs.server ? result.outcome.nodes : 1;
+  return result.outcome.messages.sent <
+         senders * static_cast<std::uint64_t>(result.outcome.duration / kSecond);
 }
 
 /// Whether the faults hit nothing, although the nodes send messages, or are servers whose next ones may come
