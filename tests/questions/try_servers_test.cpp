@@ -93,7 +93,7 @@ TEST_F(TryServers, AFaultThatNoMemberNoticesLastsLonger) {
         .add(longest_of(scenario, "partition") > 80 * kSecond ? 4 : 0);
     return outcome;
   });
-  EXPECT_THAT(lines_, Contains(::testing::ContainsRegex("^\\+ partition: .*The fault lasted 3m")));
+  EXPECT_THAT(lines_, Contains(::testing::ContainsRegex("^\\+ partition: .*The fault lasted 10m")));
   EXPECT_THAT(lines_, Contains(::testing::ContainsRegex("^- frozen node: .*no node noticed the fault")));
 }
 
@@ -113,7 +113,7 @@ TEST_F(TryServers, ARowDoesNotClaimALongerFaultThatHadNoResult) {
   tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
     outcome.programs.value().measure("declared_deaths").add(0);
-    outcome.interrupted = longest_of(scenario, "partition") == 3 * kMinute;
+    outcome.interrupted = longest_of(scenario, "partition") >= 3 * kMinute;
     return outcome;
   });
   EXPECT_THAT(lines_, Contains(::testing::AllOf(StartsWith("- partition: "), Not(HasSubstr("lasted")))));
