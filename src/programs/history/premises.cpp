@@ -21,12 +21,25 @@ bool is_short_delay(const scenario::Fault& fault) {
           std::max(delay.low, delay.mean + 5 * spread) <= kTooShortToUnseat);
 }
 
-/// Whether a fault hits none of these nodes.
+/// Whether a fault hits none of these nodes, and no link between them. A node that loses only some of its
+/// links may still lead, and drop the voters that it cannot reach.
 bool spares(const scenario::Fault& fault, const std::vector<NodeId>& nodes) {
-  if (fault.is_on_messages || fault.effect == scenario::Effect::asks || !fault.has("nodes")) return false;
-  const auto& targets = fault.get<scenario::Selector>("nodes");
-  if (targets.kind != scenario::Selector::Kind::ids || targets.random()) return false;
-  return std::ranges::none_of(nodes, [&](NodeId node) { return scenario::selects(targets, node); });
+  using scenario::Selector;
+  const auto has_none = [&nodes](const Selector& targets) {
+    return targets.kind == Selector::Kind::ids && !targets.random() &&
+           std::ranges::none_of(nodes, [&](NodeId node) { return scenario::selects(targets, node); });
+  };
+  const auto has_all = [&nodes](const Selector& targets) {
+    return std::ranges::all_of(nodes, [&](NodeId node) { return scenario::selects(targets, node); });
+  };
+  const auto isolates_others = [&](const scenario::Sides& sides) {
+    return (has_none(sides.a) && has_all(sides.b)) || (has_all(sides.a) && has_none(sides.b));
+  };
+  if (fault.has("between"))
+    return std::ranges::all_of(fault.get<std::vector<scenario::Sides>>("between"), isolates_others);
+  if (fault.is_on_messages) return isolates_others({fault.from, fault.to});
+  return fault.effect != scenario::Effect::asks && fault.has("nodes") &&
+         has_none(fault.get<Selector>("nodes"));
 }
 
 bool can_block_quorum(const scenario::Fault& fault) {
