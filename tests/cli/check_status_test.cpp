@@ -70,7 +70,10 @@ TEST_F(CheckStatus, AWaivedInvariantGetsNoCheckMarkAndIsCompared) {
   const std::string keys =
       "fault = [{ kind = 'kill', nodes = 1 }]\nnodes.invariants.a = { send = '?', match = 'a', needs_all = "
       "'*' }";
-  EXPECT_EQ(statuses("pass", kNoFailover, keys).at("waived"), kNoPass);
+  const auto all = statuses("pass", kNoFailover, keys);
+  EXPECT_EQ(all.at("waived"), kNoPass);
+  EXPECT_EQ(all.at("broken"), "not_compared");
+  EXPECT_EQ(all.at("broken == 0"), "not_compared");
   const Ended run = command("run", pair(kNoFailover, keys));
   EXPECT_EQ(run.exit_code, 0);
   EXPECT_THAT(run.out, Not(::testing::ContainsRegex("✓ (broken|invariants)")));

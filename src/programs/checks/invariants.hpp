@@ -2,6 +2,7 @@
 
 // What the checks of invariants share.
 
+#include <algorithm>
 #include <string>
 
 #include "programs/checks/check.hpp"
@@ -22,5 +23,11 @@ inline constexpr Duration kToRelapse = 70 * kSecond;
 
 /// Returns the name of the tally that counts the violations which a figure leaves out, since they are waived.
 inline std::string tally_of_waivers(std::string_view figure) { return "waived_" + std::string(figure); }
+
+inline bool has_waivers(std::string_view figure, const measure::Programs& found) {
+  return std::ranges::any_of(found.figures, [tally = tally_of_waivers(figure)](const measure::Tallies& run) {
+    return run.contains(tally);
+  });
+}
 
 }  // namespace hearsay::checks

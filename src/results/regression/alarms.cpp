@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/invariants.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
@@ -92,9 +93,15 @@ class Alarms {
     }
   }
 
-  /// A baseline that has not counted waived violations may have had the same ones.
+  /// A count of 0 says nothing beside a waived violation. A baseline that has not counted waived violations
+  /// may have had the same ones.
   void note_waivers() {
     if (!now_.outcome.programs) return;
+    for (Metric& metric : all_)
+      if (metric.figure != nullptr && !metric.gap &&
+          now_.outcome.programs->count_of(metric.figure->name) == 0 &&
+          checks::has_waivers(metric.figure->name, *now_.outcome.programs))
+        metric.gap = Reason::waived;
     for (const measure::Finding& finding : now_.outcome.programs->findings_of(checks::kWaived)) {
       Metric& metric = *find(Kind::signature, checks::signature_of(finding));
       metric.figure = checks::figure_named(checks::kWaived);

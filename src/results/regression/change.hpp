@@ -42,6 +42,7 @@ enum class Reason : std::uint8_t {
   other_load,          ///< The nodes, the writes, the length of the load or the faults on nodes differ.
   counted_as_packets,  ///< Servers send as long as a run lasts, so other metrics have their traffic.
   ended_by_storm,
+  waived,  ///< An invariant is violated, and the metric `waived` counts that instead.
 
   // Undecided.
   needs_runs,
@@ -57,6 +58,12 @@ enum class Reason : std::uint8_t {
   new_expectation,
   no_longer_measured,
 };
+
+/// Whether one run proves a regression.
+inline bool is_proof(Reason reason) {
+  return reason == Reason::new_bug || reason == Reason::storm || reason == Reason::new_expectation ||
+         reason == Reason::no_longer_measured;
+}
 
 enum class Kind : std::uint8_t {
   rate,       ///< A fraction of the versions or nodes. Less is worse.

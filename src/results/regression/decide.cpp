@@ -42,7 +42,7 @@ bool is_worth_telling(const Metric& metric) {
 /// The only place that gives a status. The first rule that applies wins.
 std::pair<Status, Reason> decide(const Weighed& weighed, Range range, const Terms& terms) {
   const Metric& metric = weighed.metric;
-  if (metric.alarm && *metric.alarm >= Reason::new_bug) return {Status::worse, *metric.alarm};
+  if (metric.alarm && is_proof(*metric.alarm)) return {Status::worse, *metric.alarm};
   if (range.at_best.loss == Strength::significant)
     return {Status::worse, metric.alarm.value_or(Reason::significant)};
   if (metric.alarm) return {Status::undecided, *metric.alarm};

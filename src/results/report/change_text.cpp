@@ -95,6 +95,8 @@ std::pair<std::string_view, std::string_view> words_of_reason(Reason reason) {
       return {"same_program", "the failing node runs the same program on both sides"};
     case Reason::ended_by_storm:
       return {"ended_by_storm", "a traffic storm has ended the runs"};
+    case Reason::waived:
+      return {"waived", "an invariant is violated, but the faults waive it"};
     case Reason::storm:
       return {"storm", "a run has sent 30 times as much as the baseline's busiest run"};
     case Reason::no_evidence:
@@ -193,7 +195,9 @@ bool is_restated(const Change& change, const std::vector<Change>& all) {
     // A fixed signature has no finding that could name its check.
     const bool is_fix =
         change.status == Status::better && other.kind == MetricKind::signature && figure->counts_findings();
-    return (other.figure == figure || is_fix) && other.kind > change.kind &&
+    const bool says_more = other.kind == MetricKind::signature ||
+                           (change.kind == MetricKind::bound && other.kind != MetricKind::bound);
+    return (other.figure == figure || is_fix) && says_more &&
            (other.status == change.status || (change.is_undecided() && other.is_worse()));
   });
 }

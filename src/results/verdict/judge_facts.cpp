@@ -259,10 +259,7 @@ std::string first_finding(const Condition& condition, const Outcome& outcome, st
 std::string why_zero_says_nothing(const checks::Figure& figure, const measure::Programs& found) {
   if (const auto why = found.inapplicable.find(figure.name); why != found.inapplicable.end())
     return "does not apply: " + why->second;
-  const auto has_waivers = [tally = checks::tally_of_waivers(figure.name)](const measure::Tallies& run) {
-    return run.contains(tally);
-  };
-  return std::ranges::any_of(found.figures, has_waivers)
+  return checks::has_waivers(figure.name, found)
              ? "not checked: an invariant is violated, but the faults waive it"
              : "";
 }
