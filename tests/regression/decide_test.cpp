@@ -5,6 +5,7 @@
 #include <rapidcheck/gtest.h>
 
 #include "programs/checks/kinds.hpp"
+#include "tests/checks/written.hpp"
 #include "tests/regression/sides.hpp"
 
 namespace hearsay::regression {
@@ -121,6 +122,55 @@ TEST(Decide, AFewMillisecondsExcuseNoFlood) {
     EXPECT_EQ(
         decision_on("bytes", {{time, 5 * kMillisecond}, {"bytes", 100}}, {{time, 1}, {"bytes", 400}}).first,
         Status::worse);
+}
+
+struct SlowTimer {
+  int first = 25;
+  int period = 30;
+  int burst = 40;
+  int beat = 2;
+};
+
+/// Returns the figures of three nodes that run for 70 s. The load takes 40 s.
+Tallied figures_with(SlowTimer timer, bool has_ages = false, bool restarts = false) {
+  scenario::Scenario it = checks::written_server();
+  it.publish.versions = 0;
+  it.run.length = 40 * kSecond;
+  it.faults.resize(1);
+  if (has_ages) it.run.age = DurationModel{.high = kMinute};
+  checks::Written run(it);
+  using What = history::NodeChange::What;
+  for (NodeId node = 0; restarts && node < 3; ++node)
+    for (const What what : {What::killed, What::starts, What::ready})
+      run.add(history::NodeChange{0, node, what, 1});
+  for (int second = 0; second < 70; ++second) {
+    const int packets = timer.beat + (second % timer.period == timer.first ? timer.burst : 0);
+    for (int each = 0; each < 3 * packets; ++each)
+      run.add(
+          history::Message{second * kSecond, static_cast<NodeId>(each % 3), 0, history::Message::What::sent});
+  }
+  Tallied all;
+  const measure::Programs found = run.end(70 * kSecond);
+  for (const auto& [name, tally] : found.figures.front()) all[name] = tally.sum;
+  return all;
+}
+
+TEST(Decide, OnlyThePhaseOfASlowTimerIsExcused) {
+  const Tallied before = figures_with({});
+  EXPECT_EQ(decision_on("packets", before, figures_with({.first = 5})),
+            std::pair(Status::excused, Reason::timer_phase));
+  EXPECT_EQ(decision_on("packets", figures_with({.first = 5}), before).first, Status::same);
+  for (const SlowTimer now : {SlowTimer{.first = 5, .period = 20}, SlowTimer{.burst = 60},
+                              SlowTimer{.beat = 3}, SlowTimer{.first = 5, .burst = 60}})
+    EXPECT_EQ(decision_on("packets", before, figures_with(now)).first, Status::worse);
+}
+
+TEST(Decide, WithAgesOnlyARestartedNodeHasOnePhase) {
+  for (const bool restarts : {false, true})
+    EXPECT_EQ(
+        decision_on("packets", figures_with({}, true, restarts), figures_with({.first = 5}, true, restarts))
+            .first,
+        restarts ? Status::excused : Status::worse);
 }
 
 }  // namespace

@@ -3,11 +3,11 @@
 
 #include "programs/checks/after_load.hpp"
 
-#include <cstdint>
 #include <string_view>
 #include <variant>
 
 #include "programs/checks/check.hpp"
+#include "programs/checks/traffic_count.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -17,31 +17,30 @@ constexpr std::string_view kBytesAfterLoad = "bytes_after";
 
 class TrafficAfterLoad final : public Check {
  public:
-  explicit TrafficAfterLoad(const Context& context) : history_(context.history) {}
+  explicit TrafficAfterLoad(const Context& context) : history_(context.history), count_(context) {}
 
   void observe(const history::Record& record) override {
     if (history::enters(record, history::Phase::wait) && end_ == kNever)
       end_ = history_.phase().at + kTimeAfterLoad;
-    if (end_ == kNever || history_.phase().phase == history::Phase::after) return;
+    const bool is_open = end_ != kNever && history_.phase().phase != history::Phase::after;
+    count_.observe(record, is_open ? kEver : kNever, end_);
+    if (!is_open) return;
     if (const auto* step = std::get_if<history::Step>(&record)) is_whole_ = step->at >= end_;
-    const auto* message = std::get_if<history::Message>(&record);
-    if (message == nullptr || message->what != history::Message::What::sent || message->at >= end_) return;
-    ++packets_;
-    bytes_ += static_cast<std::int64_t>(message->bytes);
   }
 
   void finish(measure::Programs& found) const override {
     if (!is_whole_) return;
-    found.measure(kPacketsAfterLoad).add(packets_);
-    found.measure(kBytesAfterLoad).add(bytes_);
+    found.measure(kPacketsAfterLoad).add(count_.total(TrafficCount::kPackets));
+    found.measure(kBytesAfterLoad).add(count_.total(TrafficCount::kBytes));
+    count_.measure_bursts(kPacketsAfterLoad, TrafficCount::kPackets, found);
+    count_.measure_bursts(kBytesAfterLoad, TrafficCount::kBytes, found);
   }
 
  private:
   const history::History& history_;
   Tick end_ = kNever;
   bool is_whole_ = false;
-  std::int64_t packets_ = 0;
-  std::int64_t bytes_ = 0;
+  TrafficCount count_;
 };
 
 Figure figure_after_load(std::string_view name, std::string_view meaning, std::string_view label) {

@@ -2,11 +2,10 @@
 // on how soon a run could end.
 
 #include <algorithm>
-#include <cstdint>
 #include <string_view>
-#include <variant>
 
 #include "programs/checks/check.hpp"
+#include "programs/checks/traffic_count.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -25,28 +24,26 @@ Tick end_of_load(const scenario::Scenario& scenario) {
 
 class TrafficOfLoad final : public Check {
  public:
-  explicit TrafficOfLoad(const Context& context) : end_(end_of_load(context.scenario)) {}
+  explicit TrafficOfLoad(const Context& context) : end_(end_of_load(context.scenario)), count_(context) {}
 
-  void observe(const history::Record& record) override {
-    const auto* message = std::get_if<history::Message>(&record);
-    if (message == nullptr || message->what != history::Message::What::sent || message->at >= end_) return;
-    ++packets_;
-    bytes_ += static_cast<std::int64_t>(message->bytes);
-    connections_ += message->opens ? 1 : 0;
-  }
+  void observe(const history::Record& record) override { count_.observe(record, kEver, end_); }
 
   void conclude(measure::Programs& found) const override {
-    found.measure(kPacketsOfLoad).add(packets_);
-    found.measure(kBytesOfLoad).add(bytes_);
-    found.measure(kConnectionsOfLoad).add(connections_);
+    found.measure(kPacketsOfLoad).add(count_.total(TrafficCount::kPackets));
+    found.measure(kBytesOfLoad).add(count_.total(TrafficCount::kBytes));
+    found.measure(kConnectionsOfLoad).add(count_.total(TrafficCount::kConnections));
     found.measure(kTimeOfLoad).add(end_);
+  }
+
+  void finish(measure::Programs& found) const override {
+    count_.measure_bursts(kPacketsOfLoad, TrafficCount::kPackets, found);
+    count_.measure_bursts(kBytesOfLoad, TrafficCount::kBytes, found);
+    count_.measure_bursts(kConnectionsOfLoad, TrafficCount::kConnections, found);
   }
 
  private:
   Tick end_;
-  std::int64_t packets_ = 0;
-  std::int64_t bytes_ = 0;
-  std::int64_t connections_ = 0;
+  TrafficCount count_;
 };
 
 Figure figure_of_load(std::string_view name, std::string_view meaning, std::string_view plain, int rank) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "programs/checks/kinds.hpp"
+#include "programs/checks/traffic_count.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -14,7 +15,7 @@ constexpr std::string_view kTimeSinceFault = "time_since_fault";
 
 class TrafficSinceFault final : public Check {
  public:
-  explicit TrafficSinceFault(const Context& context) : history_(context.history) {
+  explicit TrafficSinceFault(const Context& context) : history_(context.history), count_(context) {
     for (const scenario::Fault& fault : context.scenario.faults) begin_ = std::min(begin_, fault.window.at);
     if (begin_ == kNever) begin_ = 0;
   }
@@ -23,25 +24,23 @@ class TrafficSinceFault final : public Check {
   void observe(const history::Record& record) override {
     if (!history_.has_begun() || history_.phase().phase > history::Phase::end) return;
     if (const auto* step = std::get_if<history::Step>(&record)) end_ = step->at;
-    const auto* message = std::get_if<history::Message>(&record);
-    if (message == nullptr || message->what != history::Message::What::sent || message->at < begin_) return;
-    ++packets_;
-    bytes_ += static_cast<std::int64_t>(message->bytes);
+    count_.observe(record, begin_, kNever);
   }
 
   void finish(measure::Programs& found) const override {
     if (history_.phase().phase < history::Phase::end || end_ <= begin_) return;
-    found.measure(kPacketsSinceFault).add(packets_);
-    found.measure(kBytesSinceFault).add(bytes_);
+    found.measure(kPacketsSinceFault).add(count_.total(TrafficCount::kPackets));
+    found.measure(kBytesSinceFault).add(count_.total(TrafficCount::kBytes));
     found.measure(kTimeSinceFault).add(end_ - begin_);
+    count_.measure_bursts(kPacketsSinceFault, TrafficCount::kPackets, found);
+    count_.measure_bursts(kBytesSinceFault, TrafficCount::kBytes, found);
   }
 
  private:
   const history::History& history_;
   Tick begin_ = kNever;
   Tick end_ = 0;
-  std::int64_t packets_ = 0;
-  std::int64_t bytes_ = 0;
+  TrafficCount count_;
 };
 
 Figure figure_since_fault(std::string_view name, std::string_view meaning, std::string_view plain) {

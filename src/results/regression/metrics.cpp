@@ -8,6 +8,7 @@
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/checks/traffic_count.hpp"
 #include "results/regression/amounts.hpp"
 
 namespace hearsay::regression {
@@ -206,12 +207,28 @@ class MetricList {
       metric.net = {
           figure.harmless == checks::Figure::Cause::timer_phase ? Reason::timer_phase : Reason::short_pause,
           net_of(metric.old_runs, before_), net_of(metric.new_runs, now_)};
+    const auto subtract = [&metric](double amount, Reason cause) {
+      Metric::Net& net = metric.net.emplace(Metric::Net{cause, metric.old_runs, metric.new_runs});
+      for (double& each : net.new_runs) each = std::max(each - amount, 0.0);
+    };
     const double delay = usual_value(checks::kStartup, now_) - usual_value(checks::kStartup, before_);
-    if (figure.includes_start && delay > 0) {
-      Metric::Net& net =
-          metric.net.emplace(Metric::Net{Reason::slower_start, metric.old_runs, metric.new_runs});
-      for (double& each : net.new_runs) each = std::max(each - delay, 0.0);
-    }
+    if (figure.includes_start && delay > 0) subtract(delay, Reason::slower_start);
+    if (const double moved = figure.is_traffic ? traffic_of_moved_bursts(figure) : 0; moved != 0)
+      subtract(moved, Reason::timer_phase);
+  }
+
+  /// Returns what another phase of a slow timer has moved into the window of a figure, or out of it. A timer
+  /// that now fires more often has no such excuse.
+  double traffic_of_moved_bursts(const checks::Figure& figure) const {
+    const checks::BurstTallies names(figure.name);
+    const Values before = measured(values_in(row_in(before_.named, names.count)));
+    const Values now = measured(values_in(row_in(now_.named, names.count)));
+    const double nodes = usual_value(names.nodes, now_);
+    if (2 * before.size() <= before_.runs() || 2 * now.size() <= now_.runs() ||
+        kLatencyThatMatters * usual_value(names.period, now_) + 1 < usual_value(names.pause, before_))
+      return 0;
+    return std::clamp(mean_of_runs(now) - mean_of_runs(before), -nodes, nodes) *
+           std::min(usual_value(names.size, now_), usual_value(names.size, before_));
   }
 
   static double usual_value(std::string_view figure, const Samples& side) {

@@ -11,6 +11,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
+#include "programs/checks/traffic_count.hpp"
 #include "results/regression/amounts.hpp"
 #include "results/verdict/demand.hpp"
 #include "results/verdict/doubt.hpp"
@@ -99,6 +100,9 @@ void add_results(const measure::Outcome& outcome, Samples& samples) {
   for (const checks::Figure* figure : checks::figures()) {
     add_row_of(*figure, *outcome.programs, samples);
     if (figure->is_traffic) add_row_of({.name = figure->per, .meaning = ""}, *outcome.programs, samples);
+    if (figure->is_traffic)
+      for (const std::string& name : checks::BurstTallies(figure->name).all())
+        add_row_of({.name = name, .meaning = ""}, *outcome.programs, samples);
     add_row_of({.name = figure->net, .meaning = "", .total = figure->total}, *outcome.programs, samples);
   }
   std::map<std::string, Row>& findings = samples.findings.emplace();
