@@ -97,6 +97,18 @@ TEST_F(TryServers, AFaultThatNoMemberNoticesLastsLonger) {
   EXPECT_THAT(lines_, Contains(::testing::ContainsRegex("^- frozen node: .*no node noticed the fault")));
 }
 
+TEST_F(TryServers, ResetsWaitForTheRareConnectionsOfABusyServer) {
+  plan_.only = {"resets"};
+  tried([](const Scenario& scenario) {
+    Outcome outcome = server_outcome(scenario);
+    outcome.messages.sent = outcome.messages.delivered = 1'000;
+    if (scenario.name == "resets" && longest_of(scenario, "reset") < 2 * kMinute)
+      outcome.faults[0].eligible = outcome.faults[0].hit = 0;
+    return outcome;
+  });
+  EXPECT_THAT(lines_, Contains(StartsWith("+ resets")));
+}
+
 TEST_F(TryServers, ASecondStepComesHalfwayToTheDetection) {
   plan_.only = {"death and join"};
   Duration gap = 0;
@@ -214,7 +226,7 @@ TEST_F(TryServers, RowsHaveTheFiguresOfMembership) {
   EXPECT_THAT(lines_, Contains("+ dead node: failure detected in 6.2s; no false positive"));
   EXPECT_THAT(lines_, Contains("+ loss: all 20 writes reached all nodes, p50 5ms; 2 false positives"));
   EXPECT_THAT(lines_, Contains(AllOf(StartsWith("+ partition"), HasSubstr("membership converged in 12s"))));
-  EXPECT_THAT(lines_, Contains("- copies: does not apply: nodes sent each other no datagrams"));
+  EXPECT_THAT(lines_, Contains("- copies: does not apply: nodes sent each other no datagrams in 10m"));
 }
 
 TEST_F(TryServers, AFalseDeathWithoutAnyFaultIsAFailure) {

@@ -22,36 +22,13 @@
 #include "questions/tests/profile.hpp"
 #include "questions/tests/releases.hpp"
 #include "questions/try/coverage.hpp"
+#include "questions/try/longer_fault.hpp"
 #include "questions/try/row_text.hpp"
 
 namespace hearsay::questions {
 namespace {
 
 using TestEnd = record::Test::End;
-
-bool is_quiet(const TestResult& result) {
-  const NodeId senders = result.scenario.programs.server ? result.outcome.nodes : 1;
-  return result.outcome.messages.sent <
-         senders * static_cast<std::uint64_t>(result.outcome.duration / kSecond);
-}
-
-/// Whether the faults hit nothing, although the nodes send messages, or are servers whose next ones may come
-/// later. The extra rows are long, and their faults may repeat: they cannot be aimed.
-bool misses(const Test& row, const TestResult& result) {
-  const std::vector<measure::Evidence>& faults = result.outcome.faults;
-  return !row.is_extra && !row.test.steps.empty() && result.is_judged() &&
-         (result.outcome.messages.sent > 0 || (result.scenario.programs.server && row.test.nodes > 1)) &&
-         std::ranges::none_of(faults, [](const measure::Evidence& fault) { return fault.hit > 0; });
-}
-
-/// Whether the row shows nothing, only because the server takes longer to miss a node than the fault lasts.
-/// A quick restart among writes is meant to go unnoticed.
-bool is_too_short(const Test& row, const TestResult& result) {
-  constexpr Duration kQuick = 10 * kSecond;
-  return !row.is_extra && row.test.steps.size() == 1 && row.test.steps[0].length() && result.is_judged() &&
-         (result.outcome.versions.empty() || row.test.steps[0].length() > kQuick) &&
-         goes_unnoticed(row, result);
-}
 
 /// Returns why a test of actions has judged none of their bounds. The text is empty if it has judged one.
 std::string why_no_bound(const Test& row, const TestResult& result) {
@@ -77,11 +54,6 @@ std::string signature_of_loss(const TestResult& result) {
         const checks::Figure* const figure = checks::figure_named(each.figure);
         return figure != nullptr && figure->is_loss;
       }));
-}
-
-bool needs_aim(const Test& row, const TestResult& result) {
-  const bool has_other_traffic = !row.if_idle.empty() && !is_quiet(result);
-  return (misses(row, result) && !has_other_traffic) || is_too_short(row, result);
 }
 
 }  // namespace
@@ -291,42 +263,11 @@ void FixedRows::judge_refused(const Test& row, const std::exception_ptr& thrown)
   }
 }
 
-/// A program that rarely talks needs faults that last until it does, and one with long timeouts until they
-/// expire. If the run has no result, it returns nothing.
-std::optional<Confirmed> FixedRows::run_aimed(const Confirmed& first) {
-  Test row = first.row;
-  const TestResult& missed = first.result;
-  runner::ProgressLine line(tester_.listener);
-  line.say(row.name + ": repeating with a longer fault");
-  Duration length = (missed.outcome.duration / kSecond + 1) * kSecond;
-  // A server that pings every few minutes needs several such rounds. Its idle time is cheap, unless it is
-  // polled.
-  constexpr std::uint64_t kWorkOfWait = 30'000;
-  if (subject_.server() && is_quiet(missed))
-    length = std::max(
-        length,
-        std::min(10 * kMinute, static_cast<Duration>(kWorkOfWait / (tester_.work_of_second + 1)) * kSecond));
-  if (is_too_short(row, missed)) {
-    constexpr Duration kLongTimeout = 3 * kMinute;
-    length = std::max(length, kLongTimeout);
-    const Duration more = std::max<Duration>(length - row.test.steps[0].length().value_or(0), 0);
-    if (row.test.versions > 0)
-      row.test.interval += more / static_cast<Duration>(row.test.versions) / kMillisecond * kMillisecond;
-    row.remark +=
-        fmt::format(". The fault lasted {}, since no node noticed one of {}", format_duration(length),
-                    format_duration(row.test.steps[0].length().value_or(0)));
-  }
-  row.test.budget = 4 * std::max(first.before_wait.scenario.clients.budget.value_or(0), missed.found().work);
-  row.test.quiet = std::max(row.quiet(), tester_.confirmer.quiet());
-  for (search::Step& step : row.test.steps) step.set_length(std::max(step.length().value_or(0), length));
-  return tester_.confirmer.test(row, Purpose::fixed_test);
-}
-
 record::Test FixedRows::judge(Confirmed run) {
   work_ += run.before_wait.found().work;
   if (run.row.name == kDeadNode) note_detection(run.before_wait);
-  if (trial_.has_virtual_time && !run.result.fails() && needs_aim(run.row, run.result))
-    if (std::optional<Confirmed> aimed = run_aimed(run)) run = *std::move(aimed);
+  if (trial_.has_virtual_time && !run.result.fails() && needs_longer_fault(run, tester_))
+    if (std::optional<Confirmed> longer = run_with_longer_fault(run, tester_)) run = *std::move(longer);
   if (!run.result.fails()) slow_membership_.look_at(run);
   if (tester_.runner.interrupted()) return {};  // more time might have mended it
   const Test& row = run.row;
@@ -382,10 +323,12 @@ record::Test FixedRows::judge_held(const Confirmed& run) {
     return {TestEnd::untested, "not tested: " + why};
   if (!row.test.steps.empty() && !has_hit && !result.loses_versions()) {
     const bool lacks_traffic = !row.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
-    return {TestEnd::untested, result.outcome.messages.sent == 0
-                                   ? "does not apply: nodes sent each other no messages"
-                               : lacks_traffic ? "does not apply: nodes sent each other " + row.if_idle
-                                               : "no node noticed the fault: it hit no message"};
+    return {TestEnd::untested,
+            result.outcome.messages.sent == 0 ? "does not apply: nodes sent each other no messages"
+            : lacks_traffic
+                ? fmt::format("does not apply: nodes sent each other {} in {}", row.if_idle,
+                              format_duration(row.test.steps[0].length().value_or(result.outcome.duration)))
+                : "no node noticed the fault: it hit no message"};
   }
 
   if (is_late || result.loses_versions() || has_wrong_keys(result.found()))

@@ -42,7 +42,6 @@ class FixedRows {
   void tell_time(Duration calm, std::uint64_t calm_size, const std::vector<Test>& rows);
   bool passes_if_listed(const Test& row);
   void judge_refused(const Test& row, const std::exception_ptr& thrown);
-  std::optional<Confirmed> run_aimed(const Confirmed& first);
   record::Test judge(Confirmed run);
   record::Test judge_held(const Confirmed& run);
   std::string how_it_held_late(const Confirmed& run) const;
