@@ -152,6 +152,12 @@ ValueType<Duration> signed_duration() {
       });
 }
 
+ValueType<DurationModel> duration_range() {
+  return span_of<DurationModel>(
+      fmt::format(R"(a duration or a range from low to high, such as "0s..30s" ({}))", kDurations),
+      parse_uniform);
+}
+
 ValueType<DurationModel> duration_model() {
   ValueType<DurationModel> written = span_of<DurationModel>(
       fmt::format("a duration, a range from low to high or a distribution, such as \"10ms\", "

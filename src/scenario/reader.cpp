@@ -147,8 +147,6 @@ class ScenarioReader {
       fields.refuse(*fields.find("length"), "is only for servers; other runs end with their last version");
     if (fields.read(keys.age, run.age) && !has_servers_)
       fields.refuse(*fields.find("age"), "is only for servers");
-    else if (run.age && run.age->shape != DurationModel::Shape::uniform)
-      fields.refuse(*fields.find("age"), R"(must be a duration or a range, such as "0s..30s")");
     fields.read(keys.repeat, run.repeat);
     if (fields.read(keys.first_runs, run.first_runs) && scenario_.programs.command.empty())
       fields.refuse(*fields.find("first_runs"),

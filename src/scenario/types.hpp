@@ -63,6 +63,9 @@ ValueType<std::int64_t> whole_number(std::int64_t least, std::int64_t most, std:
 ValueType<Duration> duration(Duration least, std::string_view example);
 ValueType<Duration> signed_duration();
 
+/// A constant or a range.
+ValueType<DurationModel> duration_range();
+
 /// A constant, a range or a distribution. A distribution that can exceed 1h needs a `max`.
 ValueType<DurationModel> duration_model();
 

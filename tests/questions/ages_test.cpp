@@ -1,3 +1,4 @@
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "programs/workload/generator.hpp"
@@ -32,6 +33,14 @@ TEST(AgeOfACluster, ItsRangeCoversTheSlowestTimer) {
   EXPECT_EQ(range_for(30 * kSecond), 30 * kSecond);
   EXPECT_EQ(range_for(kMinute + kMillisecond), kMinute);
   EXPECT_EQ(range_for(2 * kMinute), 2 * kMinute);
+}
+
+TEST(AgeOfACluster, ItsErrorAdvisesOnlyWhatItAccepts) {
+  for (const std::string age : {"5", "{ distribution = 'exponential', mean = '1s' }"})
+    EXPECT_THAT(
+        [&] { runner::load_text("nodes = { command = 'it', port = 1 }\nrun.age = " + age, "it.toml", {}); },
+        ::testing::ThrowsMessage<InputError>(
+            ::testing::HasSubstr("must be a duration or a range from low to high,")));
 }
 
 }  // namespace

@@ -143,7 +143,7 @@ struct RunKeys : KeysOfTable {
           {"faults without \"for\" or \"until\" end this long before publishing ends; 0s: they do not end",
            format_duration(plain().run.settle)});
   TypedKey<DurationModel> age =
-      add("age", duration_model(),
+      add("age", duration_range(),
           {"for servers: the formed cluster idles this long before time 0, and that traffic is not counted. "
            "Consecutive seeds spread over a range such as \"0s..30s\". Let it cover the slowest timer",
            "up to a few seconds"});
