@@ -72,8 +72,8 @@ TEST_F(CheckStatus, AWaivedInvariantGetsNoCheckMarkAndIsCompared) {
       "'*' }";
   const auto all = statuses("pass", kNoFailover, keys);
   EXPECT_EQ(all.at("waived"), kNoPass);
-  EXPECT_EQ(all.at("broken"), "not_compared");
-  EXPECT_EQ(all.at("broken == 0"), "not_compared");
+  EXPECT_EQ(all.at("broken"), "not compared");
+  EXPECT_EQ(all.at("broken == 0"), "not compared");
   const Ended run = command("run", pair(kNoFailover, keys));
   EXPECT_EQ(run.exit_code, 0);
   EXPECT_THAT(run.out, Not(::testing::ContainsRegex("✓ (broken|invariants)")));

@@ -2,6 +2,7 @@
 
 #include "questions/check.hpp"
 #include "runner/load.hpp"
+#include "tests/questions/scripted_runner.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -31,6 +32,21 @@ TEST(CheckOfManyRuns, PreparesOnlyTheNextOnes) {
   EXPECT_EQ(two.batches, 2);
   ASSERT_LT(two.seeds.size(), 2'000U);  // So many scenarios need a few megabytes.
   for (std::size_t i = 0; i < two.seeds.size(); ++i) ASSERT_EQ(two.seeds[i], i + 1);
+}
+
+TEST(CheckOfTwoPrograms, TheyTakeTurnsInRealTime) {
+  std::string order;
+  ScriptedRunner scripted([&order](const scenario::Scenario& run) {
+    order += run.programs.command;
+    measure::Outcome outcome = outcome_with(run);
+    outcome.lag.emplace();
+    return outcome;
+  });
+  const auto with = [](const std::string& program) {
+    return runner::load_text("seed = 1\ncluster.nodes = 2\nnodes.command = '" + program + "'", "it", {});
+  };
+  check(scripted, {{.scenario = with("b"), .keys = {}, .runs = 3, .against = true, .older = with("a")}}, {});
+  EXPECT_EQ(order, "ababab");
 }
 
 }  // namespace

@@ -1,0 +1,23 @@
+#include "describing/calm_run.hpp"
+
+#include <gtest/gtest.h>
+
+#include "tests/questions/scripted_runner.hpp"
+
+namespace hearsay::describing {
+namespace {
+
+TEST(APreparatoryRun, HasATrafficLimitThatEndsAStorm) {
+  questions::ScriptedRunner scripted(
+      [](const scenario::Scenario& run) { return questions::outcome_with(run); });
+  trouble_of(scripted,
+             "cluster.nodes = 3\n[nodes]\ncommand = 'it'\nport = 1\nwrite.run = 'put {version}'\nread.log = "
+             "'got (.+)'",
+             {});
+  const scenario::TrafficLimit limit = scripted.started.at(0).programs.traffic_limit.value();
+  EXPECT_TRUE(limit.is_exceeded(30'001, kSecond));
+  EXPECT_FALSE(limit.is_exceeded(30'001, kMinute));
+}
+
+}  // namespace
+}  // namespace hearsay::describing
