@@ -43,6 +43,7 @@ find_path(ROBIN_MAP_HEADERS tsl/robin_map.h REQUIRED)
 option(HEARSAY_FUZZ "Build the fuzzers; needs clang (preset asan)" OFF)
 option(HEARSAY_LINT "Leave out the tests that tools/lint-exempt lists" OFF)
 set(HEARSAY_UNUSED_ROOMS "" CACHE STRING "Rooms that no test of this preset needs")
+set(HEARSAY_CHOSEN_ROOMS "" CACHE STRING "If set, the debug build compiles only these rooms file by file")
 set(HEARSAY_SANITIZE "" CACHE STRING "Sanitizers to build with, as -fsanitize= takes them")
 
 # For everything that we compile, no compiler may fuse floating-point steps, since a fused one rounds
@@ -82,6 +83,8 @@ function(optimise target level)
   target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:${level}>)
 endfunction()
 
+set(batch_of_worlds 32) # This group is one room, but too large for one file.
+
 # All presets but `debug` compile the rooms as a few files, since most of the time goes into the headers of
 # libraries. The groups are about equally large, so that several processors can share them. Those that handle every
 # message are optimised most. `asking` and `commands` change most often, and only call the others.
@@ -102,7 +105,7 @@ if(CMAKE_UNITY_BUILD)
   set_property(TARGET hearsay_core PROPERTY LINK_INTERFACE_MULTIPLICITY 4)
   target_link_libraries(hearsay_asking PUBLIC hearsay_writing)
   target_link_libraries(hearsay_commands PUBLIC hearsay_asking)
-  set_property(TARGET hearsay_worlds PROPERTY UNITY_BUILD_BATCH_SIZE 32) # one room, but too large for one file
+  set_property(TARGET hearsay_worlds PROPERTY UNITY_BUILD_BATCH_SIZE ${batch_of_worlds})
   optimise(hearsay_calls -O2)
   optimise(hearsay_checking -O2)
   optimise(hearsay_worlds -O2)
@@ -119,6 +122,16 @@ if(CMAKE_UNITY_BUILD)
   set(HEARSAY_HOT_OBJECTS $<TARGET_OBJECTS:hearsay_core> $<TARGET_OBJECTS:hearsay_calls>
                           $<TARGET_OBJECTS:hearsay_checking> $<TARGET_OBJECTS:hearsay_worlds>)
 endif()
+
+# compile_together(LIBRARY): makes it a unity build. A twin that is never built tells editors the flags of each file.
+function(compile_together library)
+  set_target_properties(${library} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+  add_library(${library}_files OBJECT EXCLUDE_FROM_ALL)
+  foreach(property SOURCES LINK_LIBRARIES)
+    get_target_property(value ${library} ${property})
+    set_property(TARGET ${library}_files PROPERTY ${property} ${value})
+  endforeach()
+endfunction()
 
 # room(NAME IN group FOLDER dirs... WITHOUT subfolders... USES rooms... OWNS libraries...): the static library
 # hearsay_NAME of the .cpp files of `dirs`, without the subfolders that are other rooms.
@@ -145,4 +158,10 @@ function(room name)
     target_sources(${library} PRIVATE ${sources})
   endif()
   target_link_libraries(${library} PUBLIC hearsay_options ${ROOM_USES} PRIVATE ${ROOM_OWNS})
+  if(HEARSAY_CHOSEN_ROOMS AND NOT name IN_LIST HEARSAY_CHOSEN_ROOMS)
+    compile_together(${library})
+    if(ROOM_IN STREQUAL "worlds")
+      set_property(TARGET ${library} PROPERTY UNITY_BUILD_BATCH_SIZE ${batch_of_worlds})
+    endif()
+  endif()
 endfunction()

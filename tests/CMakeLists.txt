@@ -21,6 +21,9 @@ if(HEARSAY_SANITIZE)
   target_compile_options(hearsay_test_support PUBLIC -g0 -fno-sanitize=null,alignment,vptr)
   target_compile_definitions(hearsay_test_support PUBLIC HEARSAY_SANITIZED)
 endif()
+if(HEARSAY_CHOSEN_ROOMS)
+  compile_together(hearsay_test_support)
+endif()
 
 add_custom_target(test_programs)
 
