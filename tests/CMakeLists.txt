@@ -1,4 +1,4 @@
-find_package(GTest REQUIRED)
+find_package(GTest 1.12 REQUIRED)
 find_package(rapidcheck REQUIRED)
 include(GoogleTest)
 
@@ -184,6 +184,11 @@ if(NOT HEARSAY_SANITIZE)
                                             $<TARGET_FILE:hearsay> run ${server} --repeat 1)
     set_tests_properties(servers/${server} PROPERTIES TIMEOUT 300 COST 1000 SKIP_RETURN_CODE 77)
   endforeach()
+endif()
+
+if(NOT HEARSAY_SANITIZE)
+  add_test(NAME tools/setup COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/setup/check)
+  set_tests_properties(tools/setup PROPERTIES TIMEOUT 120)
 endif()
 
 # The program must print what the documents show.
