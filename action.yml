@@ -18,7 +18,7 @@ runs:
         echo "key=$("$GITHUB_ACTION_PATH/tools/ci" --key)" >>"$GITHUB_OUTPUT"
         echo "unique=$RANDOM$RANDOM" >>"$GITHUB_OUTPUT"
     - id: cache
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v6
       with:
         path: .hearsay
         key: ${{ steps.state.outputs.key }}
@@ -28,7 +28,7 @@ runs:
         HEARSAY_RELEASE: ${{ github.server_url }}/${{ github.action_repository }}/releases/download/${{ github.action_ref }}
       run: '"$GITHUB_ACTION_PATH/tools/ci" .hearsay --version'
     - if: steps.cache.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v6
       with:
         path: .hearsay
         key: ${{ steps.state.outputs.key }}
@@ -49,7 +49,7 @@ runs:
         [[ $code == 2 && $INCONCLUSIVE == pass ]] || exit $code
     - if: always()
       continue-on-error: true # only the verdict fails the job
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.name || format('hearsay-{0}-{1}', github.job, steps.state.outputs.unique) }}
         path: |

@@ -6,18 +6,21 @@ permissions:
   contents: write
 jobs:
   release:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     container:
       image: debian:12
-      options: --init --security-opt seccomp=unconfined --security-opt apparmor=unconfined
+      # Only a privileged container can change the runner's kernel settings. Images need a /tmp that is no overlay.
+      options: --init --privileged --tmpfs /tmp:exec
     steps:
+      - name: Allow user namespaces, which Ubuntu restricts
+        run: echo 0 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns
       - run: apt-get update && apt-get install --yes ca-certificates git gh
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$PWD"
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: 20
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
