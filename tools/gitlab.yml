@@ -1,11 +1,10 @@
 # A job to be included: docs/ci.md shows how.
 hearsay:
   image: debian:12
-  timeout: 30 minutes
+  timeout: 1 hour                  # without a release, the first job builds Hearsay
   variables:
     HEARSAY_SOURCE: $CI_SERVER_URL/OWNER/hearsay.git
     HEARSAY_VERSION: v0.9.0
-    HEARSAY_RELEASE: $CI_SERVER_URL/OWNER/hearsay/-/releases/$HEARSAY_VERSION/downloads
     HEARSAY_ARGUMENTS: check gossip --baseline gossip/baseline.json
   cache:
     key: hearsay
@@ -17,6 +16,7 @@ hearsay:
     - git init --quiet "$source"
     - git -C "$source" fetch --quiet --depth 1 "$HEARSAY_SOURCE" "$HEARSAY_VERSION"
     - git -C "$source" checkout --quiet FETCH_HEAD
+    - export HEARSAY_RELEASE="${HEARSAY_RELEASE-${HEARSAY_SOURCE%.git}/-/releases/$HEARSAY_VERSION/downloads}"
     - eval "arguments=($HEARSAY_ARGUMENTS)" || exit 64
     - if [[ ${arguments[0]} == run && " ${arguments[*]}" != *" --keep"* ]]; then arguments=(run --keep hearsay-logs "${arguments[@]:1}"); fi
     # Without "exit", the runner may report any code as 1. Inconclusive becomes 75, because make and others fail with 2.
