@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <functional>
-#include <set>
+#include <vector>
 
 #include "scenario/groups.hpp"
 
@@ -21,25 +21,51 @@ bool is_short_delay(const scenario::Fault& fault) {
           std::max(delay.low, delay.mean + 5 * spread) <= kTooShortToUnseat);
 }
 
-/// Whether a fault hits none of these nodes, and no link between them. A node that loses only some of its
-/// links may still lead, and drop the voters that it cannot reach.
-bool spares(const scenario::Fault& fault, const std::vector<NodeId>& nodes) {
-  using scenario::Selector;
-  const auto has_none = [&nodes](const Selector& targets) {
-    return targets.kind == Selector::Kind::ids && !targets.random() &&
-           std::ranges::none_of(nodes, [&](NodeId node) { return scenario::selects(targets, node); });
+bool is_fixed(const scenario::Selector& nodes) {
+  return !nodes.random() && nodes.kind != scenario::Selector::Kind::role;
+}
+
+bool has_fixed_links(const scenario::Fault& fault) {
+  const auto are_fixed = [](const scenario::Sides& sides) { return is_fixed(sides.a) && is_fixed(sides.b); };
+  return fault.has("between")
+             ? std::ranges::all_of(fault.get<std::vector<scenario::Sides>>("between"), are_fixed)
+             : are_fixed({fault.from, fault.to});
+}
+
+/// Whether a fault with fixed links hits either direction between two nodes.
+bool hits_link(const scenario::Fault& fault, NodeId one, NodeId other) {
+  const auto hits = [&fault](NodeId from, NodeId to) {
+    if (!fault.has("between")) return scenario::selects(fault.from, from) && scenario::selects(fault.to, to);
+    return std::ranges::any_of(fault.get<std::vector<scenario::Sides>>("between"),
+                               [=](const scenario::Sides& sides) {
+                                 return scenario::selects(sides.a, from) && scenario::selects(sides.b, to) &&
+                                        !scenario::selects(sides.a, to);
+                               });
   };
-  const auto has_all = [&nodes](const Selector& targets) {
-    return std::ranges::all_of(nodes, [&](NodeId node) { return scenario::selects(targets, node); });
+  return one != other && (hits(one, other) || hits(other, one));
+}
+
+/// Whether a fault hits none of the deciders, and no link between them. A voter that is cut from only some of
+/// them may still lead, and drop those before it is lost.
+bool spares(const scenario::Fault& fault, const std::vector<NodeId>& deciders,
+            const std::vector<NodeId>& lost, const Lives& lives) {
+  if (!fault.is_on_messages)
+    return fault.effect != scenario::Effect::asks && fault.has("nodes") &&
+           is_fixed(fault.get<scenario::Selector>("nodes")) &&
+           std::ranges::none_of(deciders, [&](NodeId node) {
+             return scenario::selects(fault.get<scenario::Selector>("nodes"), node);
+           });
+  if (!has_fixed_links(fault)) return false;
+  const auto links_hit = [&](NodeId node) {
+    return std::ranges::count_if(deciders, [&](NodeId other) { return hits_link(fault, node, other); });
   };
-  const auto isolates_others = [&](const scenario::Sides& sides) {
-    return (has_none(sides.a) && has_all(sides.b)) || (has_all(sides.a) && has_none(sides.b));
+  const auto may_drop_voters = [&](NodeId node) {
+    const bool was_dead = !lives.runs(node) && lives.last_end(node).at <= fault.window.at;
+    const bool is_isolated = links_hit(node) == std::ssize(deciders);
+    return links_hit(node) > 0 && !was_dead && !is_isolated;
   };
-  if (fault.has("between"))
-    return std::ranges::all_of(fault.get<std::vector<scenario::Sides>>("between"), isolates_others);
-  if (fault.is_on_messages) return isolates_others({fault.from, fault.to});
-  return fault.effect != scenario::Effect::asks && fault.has("nodes") &&
-         has_none(fault.get<Selector>("nodes"));
+  return std::ranges::all_of(deciders, [&](NodeId node) { return links_hit(node) == 0; }) &&
+         std::ranges::none_of(lost, may_drop_voters);
 }
 
 bool can_block_quorum(const scenario::Fault& fault) {
@@ -96,21 +122,21 @@ std::string why_waived(const scenario::Ask& invariant, NodeId node, const scenar
   if (!invariant.needs_any && !invariant.needs_quorum) return "";
 
   // After a long partition, Consul has dropped a voter, and Sentinel distrusts a replica.
-  std::set<Fate> losses;
+  std::vector<NodeId> lost;
   for (NodeId each = 0; each < history.nodes(); ++each)
     if (is_lost(each) && (!invariant.needs_quorum || scenario::selects(*invariant.needs_quorum, each)))
-      losses.insert(lives.last_end(each).by);
+      lost.push_back(each);
   std::vector<NodeId> deciders;  // Without a quorum, any node may take part in a failover.
   for (NodeId each = 0; each < history.nodes(); ++each)
     if (invariant.needs_any || (scenario::selects(*invariant.needs_quorum, each) && !is_lost(each)))
       deciders.push_back(each);
   const auto may_unseat = [&](Fate step) {
-    if (losses.contains(step)) return false;
+    if (std::ranges::any_of(lost, [&](NodeId each) { return lives.last_end(each).by == step; })) return false;
     return step == kGoesOn || (can_block_quorum(scenario.faults.at(step - 1U)) &&
-                               !spares(scenario.faults.at(step - 1U), deciders));
+                               !spares(scenario.faults.at(step - 1U), deciders, lost, lives));
   };
   const bool has_other_faults = history.disturbances().last_change(may_unseat) != kEver;
-  return !losses.empty() && has_other_faults
+  return !lost.empty() && has_other_faults
              ? "a node is lost, and other faults may have unseated those that could take over"
              : "";
 }
