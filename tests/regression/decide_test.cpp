@@ -129,6 +129,9 @@ struct SlowTimer {
   int period = 30;
   int burst = 40;
   int beat = 2;
+  int seconds = 1;  ///< The length of a burst.
+  int extra = -1;   ///< The second of a burst that no timer sends.
+  NodeId senders = 3;
 };
 
 /// Returns the figures of three nodes that run for 70 s. The load takes 40 s.
@@ -144,10 +147,11 @@ Tallied figures_with(SlowTimer timer, bool has_ages = false, bool restarts = fal
     for (const What what : {What::killed, What::starts, What::ready})
       run.add(history::NodeChange{0, node, what, 1});
   for (int second = 0; second < 70; ++second) {
-    const int packets = timer.beat + (second % timer.period == timer.first ? timer.burst : 0);
-    for (int each = 0; each < 3 * packets; ++each)
-      run.add(
-          history::Message{second * kSecond, static_cast<NodeId>(each % 3), 0, history::Message::What::sent});
+    const bool bursts = (second >= timer.first && (second - timer.first) % timer.period < timer.seconds) ||
+                        second == timer.extra;
+    for (NodeId node = 0; node < 3; ++node)
+      for (int each = 0; each < timer.beat + (bursts && node < timer.senders ? timer.burst : 0); ++each)
+        run.add(history::Message{second * kSecond, node, 0, history::Message::What::sent});
   }
   Tallied all;
   const measure::Programs found = run.end(70 * kSecond);
@@ -171,6 +175,22 @@ TEST(Decide, WithAgesOnlyARestartedNodeHasOnePhase) {
         decision_on("packets", figures_with({}, true, restarts), figures_with({.first = 5}, true, restarts))
             .first,
         restarts ? Status::excused : Status::worse);
+}
+
+TEST(Decide, ALongBurstOrThatOfOneNodeMayMoveToo) {
+  for (SlowTimer timer : {SlowTimer{.seconds = 3}, SlowTimer{.senders = 1}}) {
+    const Tallied before = figures_with(timer);
+    timer.first = 5;
+    EXPECT_EQ(decision_on("packets", before, figures_with(timer)).first, Status::excused);
+  }
+}
+
+TEST(Decide, ABurstAtAStartOrBetweenThoseOfTheTimerIsWorse) {
+  for (const int second : {0, 15})
+    EXPECT_EQ(decision_on("packets", figures_with({.first = 29}, true, true),
+                          figures_with({.first = 29, .extra = second}, true, true))
+                  .first,
+              Status::worse);
 }
 
 }  // namespace

@@ -1,7 +1,10 @@
 #include "programs/checks/traffic_count.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <ranges>
 #include <span>
+#include <utility>
 #include <variant>
 
 namespace hearsay::checks {
@@ -15,10 +18,11 @@ constexpr std::int64_t kSecondsOfSlowTimer = 5;
 
 std::size_t second_of(Tick at) { return static_cast<std::size_t>(at / kSecond); }
 
-std::int64_t median_amount(std::vector<std::int64_t> amounts) {
-  const auto middle = amounts.begin() + std::ssize(amounts) / 2;
-  std::ranges::nth_element(amounts, middle);
-  return *middle;
+template <typename Each, typename Key = std::identity>
+std::int64_t median_by(std::vector<Each> all, Key key = {}) {
+  const auto middle = all.begin() + std::ssize(all) / 2;
+  std::ranges::nth_element(all, middle, {}, key);
+  return std::invoke(key, *middle);
 }
 
 }  // namespace
@@ -47,62 +51,93 @@ void TrafficCount::observe(const history::Record& record, Tick begin, Tick end) 
   const bool counts = begin <= message->at && message->at < end;
   if (counts) add_to(total_);
   if (!is_running || message->from >= seconds_.size() || message->at >= kTimeToSeeBursts) return;
+  if (has_started_in_run(message->from) &&
+      message->at < context_.history.lives().of(message->from).started + kSecond)
+    return;  // An exchange at the start belongs to no timer.
   std::vector<Second>& own = seconds_[message->from];
   own.resize(std::max(own.size(), second_of(message->at) + 1));
   add_to(own[second_of(message->at)].sent);
   if (counts) add_to(own[second_of(message->at)].counted);
 }
 
+bool TrafficCount::has_started_in_run(NodeId node) const {
+  const history::Lives::Life& life = context_.history.lives().of(node);
+  return context_.history.lives().runs(node) && (life.has_gone_down || life.needs_join);
+}
+
 /// The timers of a node begin anew when it starts.
 bool TrafficCount::has_fixed_phase(NodeId node) const {
   const auto& age = context_.scenario.run.age;
-  const history::Lives::Life& life = context_.history.lives().of(node);
-  return !age || age->low == age->high ||
-         (context_.history.is_up(node) && (life.has_gone_down || life.entered != kNever));
+  return !age || age->low == age->high || has_started_in_run(node);
 }
 
-/// The size of a burst is what the median node adds in its busiest idle second. Half of that marks a burst,
-/// and such seconds in a row are one burst.
+std::size_t TrafficCount::first_idle_second() const { return second_of(idle_since_ + kTimeToReact); }
+
+/// A burst is a row of seconds that each add at least half of the peak to the usual traffic. Its size
+/// includes the second before it and the one after it. Only idle seconds show that size.
+TrafficCount::Bursts TrafficCount::bursts_of(NodeId node, Unit unit, std::int64_t usual,
+                                             std::int64_t peak) const {
+  const std::vector<Second>& own = seconds_[node];
+  const auto is_high = [&](const Amounts& amounts) { return 2 * (amounts.at(unit) - usual) >= peak; };
+  Bursts bursts;
+  for (auto end = own.begin(); end != own.end();) {
+    const auto begin = std::ranges::find_if(end, own.end(), is_high, &Second::sent);
+    bursts.pause = std::max(bursts.pause, begin - end);
+    if (begin == own.end()) break;
+    const auto start = static_cast<std::int64_t>(second_of(context_.history.lives().of(node).started));
+    const bool spans_start = has_started_in_run(node) && end - own.begin() <= start + 1;
+    if (bursts.all++ > 0 && !spans_start) bursts.gap = std::min(bursts.gap, begin - end);
+    end = std::ranges::find_if_not(begin, own.end(), is_high, &Second::sent);
+    bursts.count += std::ranges::any_of(begin, end, is_high, &Second::counted) ? 1 : 0;
+    if (std::cmp_less(begin - own.begin(), first_idle_second())) continue;
+    std::int64_t size = 0;
+    for (auto each = begin - 1; each != own.end() && each <= end; ++each)
+      size += std::max<std::int64_t>(each->sent.at(unit) - usual, 0);
+    bursts.size = std::max(bursts.size, size);
+  }
+  return bursts;
+}
+
+/// A peak is what a node adds in its busiest idle second. Nodes with a far lower peak than others lack their
+/// timer.
 void TrafficCount::measure_bursts(std::string_view figure, Unit unit, measure::Programs& found) const {
-  const std::size_t first_idle = second_of(idle_since_ + kTimeToReact);
-  if (context_.history.phase().phase < history::Phase::end || first_idle >= seconds_.front().size()) return;
+  if (context_.history.phase().phase < history::Phase::end || first_idle_second() >= seconds_.front().size())
+    return;
   std::vector<std::int64_t> usual;
   std::vector<std::int64_t> peaks;
   for (const std::vector<Second>& own : seconds_) {
     std::vector<std::int64_t> idle;
-    for (const Second& each : std::span(own).subspan(first_idle)) idle.push_back(each.sent.at(unit));
-    usual.push_back(median_amount(idle));
+    for (const Second& each : std::span(own).subspan(first_idle_second())) idle.push_back(each.sent.at(unit));
+    usual.push_back(median_by(idle));
     peaks.push_back(std::ranges::max(idle) - usual.back());
   }
-  const std::int64_t size = median_amount(peaks);
+  std::erase_if(peaks, [most = std::ranges::max(peaks)](std::int64_t each) { return 4 * each <= most; });
+  if (peaks.empty()) return;
 
+  const std::int64_t peak = median_by(peaks);
   std::int64_t nodes = 0;
   std::int64_t count = 0;
-  std::vector<std::int64_t> pauses(seconds_.size());
-  std::vector<std::int64_t> bursts(seconds_.size());
+  std::vector<Bursts> all;
   for (NodeId node = 0; node < seconds_.size(); ++node) {
-    const auto is_burst = [&](const Amounts& amounts) {
-      return 2 * (amounts.at(unit) - usual[node]) >= size;
-    };
-    const std::int64_t weight = has_fixed_phase(node) ? 1 : 0;
-    std::int64_t pause = 1;
-    for (const Second& each : seconds_[node]) {
-      if (pause > 0 && is_burst(each.sent)) ++bursts[node];
-      if (pause > 0 && is_burst(each.counted)) count += weight;
-      pause = is_burst(each.sent) ? 0 : pause + 1;
-      pauses[node] = std::max(pauses[node], pause);
-    }
-    nodes += weight;
+    const Bursts own = bursts_of(node, unit, usual[node], peak);
+    if (own.size > 0) all.push_back(own);
+    nodes += own.all > 0 && has_fixed_phase(node) ? 1 : 0;
+    count += has_fixed_phase(node) ? own.count : 0;
   }
-  const std::int64_t pause = median_amount(pauses);
-  if (size == 0 || nodes == 0 || pause < kSecondsOfSlowTimer) return;
+  const auto has_one_phase = [this](NodeId node) { return has_fixed_phase(node); };
+  if (all.empty() || median_by(all, &Bursts::pause) < kSecondsOfSlowTimer ||
+      std::ranges::none_of(std::views::iota(NodeId{0}, context_.history.nodes()), has_one_phase))
+    return;
 
   const BurstTallies names(figure);
-  if (found.measure(names.nodes).count == 0) found.measure(names.nodes).add(nodes);
+  found.measure(names.nodes).add(nodes);
   found.measure(names.count).add(count);
-  found.measure(names.size).add(size);
-  found.measure(names.pause).add(pause);
-  if (median_amount(bursts) > 1) found.measure(names.period).add(pause);
+  found.measure(names.size).add(median_by(all, &Bursts::size));
+  found.measure(names.pause).add(median_by(all, &Bursts::pause));
+  std::erase_if(all, [](const Bursts& each) { return each.gap == kNever; });
+  if (all.empty()) return;
+  found.measure(names.period).add(median_by(all, &Bursts::pause));
+  found.measure(names.gap).add(median_by(all, &Bursts::gap));
 }
 
 }  // namespace hearsay::checks

@@ -16,18 +16,21 @@ namespace hearsay::checks {
 /// The names of the tallies that describe the slow timer behind a figure. A run without one has none of them.
 struct BurstTallies {
   explicit BurstTallies(std::string_view figure)
-      : count(std::string(figure) + ".bursts"),
+      : nodes(std::string(figure) + ".burst_nodes"),
+        count(std::string(figure) + ".bursts"),
         size(std::string(figure) + ".burst_size"),
         pause(std::string(figure) + ".burst_pause"),
-        period(std::string(figure) + ".burst_period") {}
+        period(std::string(figure) + ".burst_period"),
+        gap(std::string(figure) + ".burst_gap") {}
 
-  std::vector<std::string> all() const { return {nodes, count, size, pause, period}; }
+  std::vector<std::string> all() const { return {nodes, count, size, pause, period, gap}; }
 
-  std::string nodes = "fixed_phases";  ///< The nodes whose phase the age of the cluster does not vary.
-  std::string count;                   ///< The bursts of these nodes in the window.
-  std::string size;                    ///< The traffic of one burst.
+  std::string nodes;   ///< The nodes with bursts whose phase the age of the cluster does not vary.
+  std::string count;   ///< The bursts of these nodes in the window.
+  std::string size;    ///< The traffic of one burst.
   std::string pause;   ///< The longest time without a burst, in seconds. The period is at least that long.
   std::string period;  ///< The same time, if the run shows that the bursts repeat.
+  std::string gap;     ///< The shortest time between two bursts.
 };
 
 class TrafficCount {
@@ -51,6 +54,18 @@ class TrafficCount {
     Amounts counted = {};
   };
 
+  /// The bursts of one node. The members mean the same as those of BurstTallies.
+  struct Bursts {
+    std::int64_t all = 0;
+    std::int64_t count = 0;
+    std::int64_t size = 0;
+    std::int64_t pause = 0;
+    std::int64_t gap = kNever;
+  };
+
+  Bursts bursts_of(NodeId node, Unit unit, std::int64_t usual, std::int64_t peak) const;
+  std::size_t first_idle_second() const;
+  bool has_started_in_run(NodeId node) const;
   bool has_fixed_phase(NodeId node) const;
 
   Context context_;

@@ -224,8 +224,12 @@ class MetricList {
     const Values before = measured(values_in(row_in(before_.named, names.count)));
     const Values now = measured(values_in(row_in(now_.named, names.count)));
     const double nodes = usual_value(names.nodes, now_);
+    const auto has_shrunk = [&](const std::string& is, const std::string& was) {
+      return kLatencyThatMatters * usual_value(is, now_) + 1 < usual_value(was, before_);
+    };
     if (2 * before.size() <= before_.runs() || 2 * now.size() <= now_.runs() ||
-        kLatencyThatMatters * usual_value(names.period, now_) + 1 < usual_value(names.pause, before_))
+        has_shrunk(names.period, names.pause) ||
+        has_shrunk(names.gap, before_.named.contains(names.gap) ? names.gap : names.pause))
       return 0;
     return std::clamp(mean_of_runs(now) - mean_of_runs(before), -nodes, nodes) *
            std::min(usual_value(names.size, now_), usual_value(names.size, before_));
