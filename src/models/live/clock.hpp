@@ -1,8 +1,8 @@
 #pragma once
 
 // The scenario clock follows the wall clock, but never runs more than kSlack ahead of the oldest work that is
-// due. So a busy machine makes a run longer, and leaves its results alone. Network emulators call this time
-// dilation.
+// due. So a busy machine makes a run longer, and adds at most the slack to each hop. Network emulators call
+// this time dilation.
 
 #include <deque>
 
