@@ -58,7 +58,7 @@ TEST_F(ForbiddenLines, AreKeptInAStoreAndABaseline) {
   ASSERT_EQ(command("check", calm(), {"--baseline", "it.json", "--update", "--repeat", "24"}).exit_code, 0);
   const Ended worse = command("check", calm(), {"--baseline", "it.json", "--loss", "100%"});
   EXPECT_EQ(worse.exit_code, 1);
-  EXPECT_THAT(worse.out, HasSubstr("forbidden == 0"));
+  EXPECT_THAT(worse.out, HasSubstr("forbidden-line: is dead 0 of 24 24 of 24 new failure"));
 }
 
 TEST_F(ForbiddenLines, NeedAPattern) {
