@@ -1,11 +1,12 @@
 #include "programs/checks/traffic_count.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <ranges>
 #include <span>
 #include <utility>
 #include <variant>
+
+#include "base/median.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -17,13 +18,6 @@ constexpr Duration kTimeToReact = 2 * kSecond;
 constexpr std::int64_t kSecondsOfSlowTimer = 5;
 
 std::size_t second_of(Tick at) { return static_cast<std::size_t>(at / kSecond); }
-
-template <typename Each, typename Key = std::identity>
-std::int64_t median_by(std::vector<Each> all, Key key = {}) {
-  const auto middle = all.begin() + std::ssize(all) / 2;
-  std::ranges::nth_element(all, middle, {}, key);
-  return std::invoke(key, *middle);
-}
 
 }  // namespace
 
@@ -108,13 +102,13 @@ void TrafficCount::measure_bursts(std::string_view figure, Unit unit, measure::P
   for (const std::vector<Second>& own : seconds_) {
     std::vector<std::int64_t> idle;
     for (const Second& each : std::span(own).subspan(first_idle_second())) idle.push_back(each.sent.at(unit));
-    usual.push_back(median_by(idle));
+    usual.push_back(upper_median(idle));
     peaks.push_back(std::ranges::max(idle) - usual.back());
   }
   std::erase_if(peaks, [most = std::ranges::max(peaks)](std::int64_t each) { return 4 * each <= most; });
   if (peaks.empty()) return;
 
-  const std::int64_t peak = median_by(peaks);
+  const std::int64_t peak = upper_median(peaks);
   std::int64_t nodes = 0;
   std::int64_t count = 0;
   std::vector<Bursts> all;
@@ -125,19 +119,19 @@ void TrafficCount::measure_bursts(std::string_view figure, Unit unit, measure::P
     count += has_fixed_phase(node) ? own.count : 0;
   }
   const auto has_one_phase = [this](NodeId node) { return has_fixed_phase(node); };
-  if (all.empty() || median_by(all, &Bursts::pause) < kSecondsOfSlowTimer ||
+  if (all.empty() || upper_median(all, &Bursts::pause) < kSecondsOfSlowTimer ||
       std::ranges::none_of(std::views::iota(NodeId{0}, context_.history.nodes()), has_one_phase))
     return;
 
   const BurstTallies names(figure);
   found.measure(names.nodes).add(nodes);
   found.measure(names.count).add(count);
-  found.measure(names.size).add(median_by(all, &Bursts::size));
-  found.measure(names.pause).add(median_by(all, &Bursts::pause));
+  found.measure(names.size).add(upper_median(all, &Bursts::size));
+  found.measure(names.pause).add(upper_median(all, &Bursts::pause));
   std::erase_if(all, [](const Bursts& each) { return each.gap == kNever; });
   if (all.empty()) return;
-  found.measure(names.period).add(median_by(all, &Bursts::pause));
-  found.measure(names.gap).add(median_by(all, &Bursts::gap));
+  found.measure(names.period).add(upper_median(all, &Bursts::pause));
+  found.measure(names.gap).add(upper_median(all, &Bursts::gap));
 }
 
 }  // namespace hearsay::checks

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "base/errors.hpp"
+#include "base/median.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "programs/checks/beliefs.hpp"
@@ -107,8 +108,7 @@ class SuiteFitter {
       if (!time || *time == 0) break;
       times.push_back(*time);
     }
-    std::ranges::sort(times);
-    if (!times.empty()) suite_.detection = times[times.size() / 2];
+    if (!times.empty()) suite_.detection = upper_median(times);
   }
 
   /// A quick detector shortens only what it must not notice. The server's other timers may still be slow.

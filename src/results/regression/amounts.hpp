@@ -22,13 +22,6 @@ double mean_of_runs(const std::vector<Value>& row) {
   return sum_of_runs(row) / static_cast<double>(row.size());
 }
 
-template <typename Value>
-double median_of_runs(std::vector<Value> row) {
-  const auto middle = row.begin() + static_cast<std::ptrdiff_t>(row.size() / 2);
-  std::ranges::nth_element(row, middle);
-  return static_cast<double>(*middle);
-}
-
 inline double p90_of_runs(std::vector<double> values) {
   std::ranges::sort(values);
   return values[values.size() * 9 / 10];

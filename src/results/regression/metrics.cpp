@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/median.hpp"
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
@@ -56,8 +57,7 @@ void summarize_runs(Metric& metric) {
   const auto usual = [&](const Values& runs) {
     const Values all = measured(runs);
     if (all.empty()) return static_cast<double>(NAN);
-    return metric.kind == Kind::time || metric.kind == Kind::latency ? median_of_runs(all)
-                                                                     : mean_of_runs(all);
+    return metric.kind == Kind::time || metric.kind == Kind::latency ? upper_median(all) : mean_of_runs(all);
   };
   metric.before = usual(metric.old_runs);
   metric.now = usual(metric.new_runs);
@@ -237,7 +237,7 @@ class MetricList {
 
   static double usual_value(std::string_view figure, const Samples& side) {
     const Values all = measured(values_in(row_in(side.named, figure)));
-    return all.empty() ? NAN : median_of_runs(all);
+    return all.empty() ? NAN : upper_median(all);
   }
 
   /// A start matters only as a part of a recovery. So it may grow by the margin of the times that include it,
@@ -257,7 +257,8 @@ class MetricList {
     const Row* const before = row_in(before_.named, metric.figure->per);
     const Row* const now = row_in(now_.named, metric.figure->per);
     if (before == nullptr || now == nullptr) return true;
-    const auto scale = [usual = median_of_runs(*before)](Values& values, const Row& times) {
+    const auto usual = static_cast<double>(upper_median(*before));
+    const auto scale = [usual](Values& values, const Row& times) {
       for (std::size_t run = 0; run < values.size(); ++run)
         if (const auto time = static_cast<double>(times[run]); time > usual) values[run] *= usual / time;
     };

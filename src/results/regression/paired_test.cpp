@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/median.hpp"
 #include "results/regression/amounts.hpp"
 #include "results/regression/differences.hpp"
 
@@ -30,7 +31,7 @@ double by_factor(double before, double now, double factor) {
 bool is_outsized(const Values& before, const Values& now, double factor) {
   constexpr int kSeveralRuns = 3;
   const double worst = at_least_small(std::ranges::max(before));
-  const double spread = worst / at_least_small(median_of_runs(before));
+  const double spread = worst / at_least_small(upper_median(before));
   return mean_of_runs(now) > factor * at_least_small(mean_of_runs(before)) ||
          std::ranges::max(now) > std::max(factor, spread) * worst ||
          std::ranges::count_if(now, [&](double each) { return each > factor * worst; }) >= kSeveralRuns;

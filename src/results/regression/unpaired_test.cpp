@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/median.hpp"
 #include "results/regression/amounts.hpp"
 #include "results/verdict/intervals.hpp"
 
@@ -57,7 +58,8 @@ bool exceeds_margin(const Metric& metric, const Values& before, const Values& no
   const auto has_grown = [&](auto of) {
     return of(now) > (excused > 0 ? excused * at_least_small(of(before)) : metric.margin * of(before));
   };
-  return !metric.is_amount() || has_grown(median_of_runs<double>) || has_grown(p90_of_runs) ||
+  const auto median = [](const Values& runs) { return upper_median(runs); };
+  return !metric.is_amount() || has_grown(median) || has_grown(p90_of_runs) ||
          has_grown(mean_of_runs<double>);
 }
 

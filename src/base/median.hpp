@@ -1,0 +1,18 @@
+#pragma once
+
+#include <algorithm>
+#include <functional>
+#include <iterator>
+#include <vector>
+
+namespace hearsay {
+
+/// Returns the middle key, or the greater of the two middle keys. `all` must not be empty.
+template <typename Each, typename Key = std::identity>
+auto upper_median(std::vector<Each> all, Key key = {}) {
+  const auto middle = all.begin() + std::ssize(all) / 2;
+  std::ranges::nth_element(all, middle, {}, key);
+  return std::invoke(key, *middle);
+}
+
+}  // namespace hearsay
