@@ -1,6 +1,7 @@
 cmake_minimum_required(VERSION 3.25)
 project(hearsay VERSION 0.10.0 DESCRIPTION "Fault-injection chaos testing for gossip" LANGUAGES CXX)
 
+include(cmake/compiler.cmake)
 include(cmake/rooms.cmake)
 
 # The rooms: the name, the group that it is compiled with, the rooms that it uses, and the libraries that it
