@@ -55,6 +55,7 @@ std::shared_ptr<File> Files::find(pid_t process, int number) {
 }
 
 void Files::set(int number, std::shared_ptr<File> file) {
+  if (file && file->kind == File::Kind::signals) signalfds_.insert(number);
   if (file)
     files_[number] = std::move(file);
   else
@@ -80,7 +81,8 @@ std::size_t Files::sockets() const {
 
 std::uint64_t Files::signals() const {
   std::uint64_t all = 0;
-  for (const auto& [number, file] : files_) all |= file->signals;
+  for (const int number : signalfds_)
+    if (const std::shared_ptr<File> file = known(number)) all |= file->signals;
   return all;
 }
 

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -63,6 +64,9 @@ struct File {
   };
   bool is_epoll = false;
   std::map<int, Watch> watches = {};
+  /// The descriptors in `watches` that may have events. A socket adds its descriptor whenever it changes.
+  std::shared_ptr<std::set<int>> ready = {};
+  bool has_kernel_watches = false;  ///< The kernel's epoll file has had a file to watch.
   int last_reported = -1;
 };
 
@@ -90,6 +94,7 @@ class Files {
 
  private:
   std::map<int, std::shared_ptr<File>> files_;
+  std::set<int> signalfds_;  // These descriptors have referred to a signalfd.
 };
 
 /// The path by which we reach a descriptor of a process.

@@ -78,6 +78,8 @@ void Node::start(Tick now) {
   standard_ = {};
   launch(now);
   if (supervisor_ && setup_.network == nullptr && !shortcuts().knows(setup_.command)) find_shortcut(now);
+  constexpr std::uint64_t kWeightOfStart = 4;
+  if (supervisor_ && setup_.calls != nullptr) *setup_.calls += kWeightOfStart * supervisor_->machine().calls;
   if (!input.empty()) standard_.give(input);
 }
 
@@ -145,9 +147,13 @@ void Node::launch(Tick now) {
 }
 
 void Node::run(Tick now) {
-  if (supervisor_) return supervisor_->run(now);
-  standard_.flush();
-  standard_.drain();
+  if (!supervisor_) {
+    standard_.flush();
+    return standard_.drain();
+  }
+  const std::uint64_t before = supervisor_->machine().calls;
+  supervisor_->run(now);
+  if (setup_.calls != nullptr) *setup_.calls += supervisor_->machine().calls - before;
 }
 
 Tick Node::next() const {

@@ -77,6 +77,10 @@ struct Setup {
   /// A request in a container may signal the processes of its server. This gives the kernel's id for one, or
   /// 0.
   std::function<pid_t(pid_t)> process_of_server = {};
+
+  /// In virtual time, the node adds its trapped calls to this count. A call before the program first rests
+  /// counts four times, since a program that starts computes more between its calls.
+  std::uint64_t* calls = nullptr;
 };
 
 class Node {

@@ -162,6 +162,19 @@ def epoll_with_a_pipe_and_in_another():
 
 
 @case
+def epoll_sees_a_socket_that_was_idle_and_in_two_files():
+    (a, b), (_, idle), first, second, seen = pair(), pair(), select.epoll(), select.epoll(), []
+    for epoll in first, second:
+        epoll.register(idle, select.EPOLLIN)
+        epoll.register(b, select.EPOLLIN)
+    for _turn in range(2):
+        seen.append((len(first.poll(0)), len(second.poll(0))))
+        a.send(b"x")
+        seen.append((len(first.poll()), len(first.poll()), len(second.poll()), b.recv(1)))
+    return seen
+
+
+@case
 def a_full_socket_becomes_writable():
     (a, b), epoll, sent = pair(), select.epoll(), 0
     a.setblocking(False)

@@ -188,8 +188,10 @@ std::optional<Answer> look_for_epoll(Call& call) {
   const std::uint64_t awaited = call.machine.has_had_signals ? call.process.files.signals() : 0;
   if ((awaited != 0 && (call.pending_signals() & awaited) != 0) || lets_signal_in(call))
     return Answer::go_on();
-  if (const std::shared_ptr<File> epoll = call.process.files.known(call.integer(0)))
+  if (const std::shared_ptr<File> epoll = call.process.files.known(call.integer(0))) {
     if (const std::optional<Answer> answer = give_virtual_events(call, *epoll)) return answer;
+    if (epoll->ready && !epoll->has_kernel_watches) return {};
+  }
   return go_on_if_readable(call);
 }
 

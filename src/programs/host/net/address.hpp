@@ -1,9 +1,12 @@
 #pragma once
 
+#include <endian.h>
+
 #include <array>
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <optional>
 #include <string>
 
@@ -33,7 +36,19 @@ struct Address {
   std::string ip_text() const;
   std::string text() const;
 
-  friend auto operator<=>(const Address&, const Address&) = default;
+  friend bool operator==(const Address&, const Address&) = default;
+
+  /// Orders by the bytes of `ip`, and then by the port. Each packet needs dozens of these comparisons.
+  friend std::strong_ordering operator<=>(const Address& one, const Address& other) {
+    for (const std::size_t at : {std::size_t{0}, sizeof(std::uint64_t)}) {
+      std::uint64_t ours = 0;
+      std::uint64_t theirs = 0;
+      std::memcpy(&ours, &one.ip[at], sizeof ours);
+      std::memcpy(&theirs, &other.ip[at], sizeof theirs);
+      if (ours != theirs) return be64toh(ours) <=> be64toh(theirs);
+    }
+    return one.port <=> other.port;
+  }
 };
 
 }  // namespace hearsay::host::net

@@ -378,7 +378,17 @@ std::size_t Socket::unread() const {
 
 std::size_t Socket::unacknowledged() const { return connection_ ? connection_->tcp.unacknowledged() : 0; }
 
+void Socket::add_watcher(const std::shared_ptr<std::set<int>>& ready, int descriptor) {
+  std::erase_if(watchers_, [&](const auto& each) {
+    return each.first.expired() || (each.second == descriptor && each.first.lock() == ready);
+  });
+  watchers_.emplace_back(ready, descriptor);
+}
+
+/// Call this after each change that may add to `events`, also if the change is no edge.
 void Socket::wake(bool in, bool out) {
+  for (const auto& [list, descriptor] : watchers_)
+    if (const std::shared_ptr<std::set<int>> ready = list.lock()) ready->insert(descriptor);
   edges_.in += in ? 1 : 0;
   edges_.out += out ? 1 : 0;
   if (has_news_ && (in || out)) *has_news_ = true;

@@ -11,6 +11,8 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "programs/host/net/packet.hpp"
 #include "programs/host/net/tcp.hpp"
@@ -129,6 +131,9 @@ class Socket {
   /// Each edge sets this flag.
   void report_to(std::shared_ptr<bool> has_news) { has_news_ = std::move(has_news); }
 
+  /// From now on, each change that may add to `events` puts `descriptor` into `ready`.
+  void add_watcher(const std::shared_ptr<std::set<int>>& ready, int descriptor);
+
  private:
   friend class NamePort;
   friend class Stack;
@@ -154,6 +159,7 @@ class Socket {
   bool chose_port_ = false;  // the program named its port
   Edges edges_;
   std::shared_ptr<bool> has_news_;
+  std::vector<std::pair<std::weak_ptr<std::set<int>>, int>> watchers_;
 
   // TCP
   std::shared_ptr<Connection> connection_;
