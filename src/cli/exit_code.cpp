@@ -44,7 +44,7 @@ Failure failure() {
   } catch (const InputError& error) {
     return {kBadUsage, on_a_terminal(error.what())};
   } catch (const runner::Interrupted&) {
-    return {kInterrupted, "interrupted before the run began"};
+    return {kInterrupted, "interrupted before there was a result"};
   } catch (const CannotRun& error) {
     return cannot_run(error.what());
   } catch (const std::system_error& error) {

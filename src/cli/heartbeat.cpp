@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cmath>
 #include <csignal>
@@ -63,10 +64,10 @@ void Heartbeat::notice(const std::string& line) {
   between([&] { complain(line + '\n'); });
 }
 
-void Heartbeat::show_bar() {
+void Heartbeat::completed(const std::optional<runner::Completion>& completion) {
   const std::lock_guard lock(mutex_);
-  since_bar_ = runner::Stopwatch();
-  share_ = 0;
+  completion_ = completion;
+  since_completion_ = {};
 }
 
 /// Replaces the progress line on stderr, cut to the width of the terminal.
@@ -78,28 +79,40 @@ void Heartbeat::draw(const std::string& line) const {
   tell(Verbatim{"\r\x1b[K" + shown.substr(0, end)});
 }
 
-void Heartbeat::advance(double share) {
-  constexpr double kLeastToTell = 0.03;
-  const std::lock_guard lock(mutex_);
-  share_ = std::clamp(share, share_, 1.0);
-  if (since_bar_ && share_ >= kLeastToTell)
-    expected_ = static_cast<Duration>(static_cast<double>(since_bar_->passed()) / share_);
-}
-
 void Heartbeat::advance_aside(std::optional<double> share) {
   const std::lock_guard lock(mutex_);
   aside_ = share ? std::optional(std::clamp(*share, aside_.value_or(0), 1.0)) : std::nullopt;
 }
 
+double Heartbeat::share() const { return aside_.value_or(completion_.value().share); }
+
+/// Returns "about 30 s left". It is empty if that time is unknown, or has passed.
+std::string Heartbeat::time_left() const {
+  constexpr std::array kWords = {"about", "at least", "at most"};
+  const runner::Completion& completion = completion_.value();
+  const Duration left = completion.left.value_or(0) - since_completion_.passed();
+  if (aside_ || left < kSecond / 2) return "";
+  return fmt::format("{} {} left", kWords.at(static_cast<std::size_t>(completion.estimate)),
+                     runner::in_words(static_cast<double>(left) / kSecond));
+}
+
 /// "[#####---------------]  25%  about 30 s left  trying loss"
 std::string Heartbeat::line_with_bar() const {
   constexpr int kWidth = 20;
-  if (line_.empty() || !since_bar_) return line_;
-  const double share = aside_.value_or(share_);
-  const auto full = static_cast<std::size_t>(share * kWidth);
-  const double left = aside_ ? 0 : static_cast<double>(expected_ - since_bar_->passed()) / kSecond;
-  return fmt::format("  [{:-<{}}] {:3.0f}%  {}{}", std::string(full, '#'), kWidth, std::floor(100 * share),
-                     left > 0 ? fmt::format("about {} left  ", runner::in_words(left)) : "", line_);
+  if (line_.empty() || !completion_) return line_;
+  const auto full = static_cast<std::size_t>(share() * kWidth);
+  const std::string left = time_left();
+  return fmt::format("  [{:-<{}}] {:3.0f}%  {}{}", std::string(full, '#'), kWidth, std::floor(100 * share()),
+                     left.empty() ? "" : left + "  ", line_);
+}
+
+/// "after 28 s, at 25%, about 1 min 24 s left: trying loss"
+std::string Heartbeat::line_for_log() const {
+  std::string text =
+      "after " + runner::in_words(std::floor(static_cast<double>(since_start_.passed()) / kSecond));
+  if (completion_) text += fmt::format(", at {:.0f}%", std::floor(100 * share()));
+  if (const std::string left = completion_ ? time_left() : ""; !left.empty()) text += ", " + left;
+  return fmt::format("{}: {}\n", text, line_.empty() ? "still running" : line_);
 }
 
 void Heartbeat::between(const std::function<void()>& print) {
@@ -112,13 +125,10 @@ void Heartbeat::beat() {
   std::unique_lock lock(mutex_);
   const std::chrono::microseconds pause(std::min(kSecond, longest_silence_));
   while (!ends_.wait_for(lock, pause, [this] { return is_over_; })) {
-    if (since_bar_ && !line_.empty()) draw(line_with_bar());
+    if (completion_ && !line_.empty()) draw(line_with_bar());
     if (is_muted_ || time_since_output() < longest_silence_) continue;
     draw("");
-    tell(fmt::format("after {}{}: {}\n",
-                     runner::in_words(std::floor(static_cast<double>(since_start_.passed()) / kSecond)),
-                     since_bar_ ? fmt::format(", at {:.0f}%", std::floor(100 * aside_.value_or(share_))) : "",
-                     line_.empty() ? "still running" : line_));
+    tell(line_for_log());
   }
 }
 

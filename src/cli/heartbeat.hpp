@@ -1,7 +1,7 @@
 #pragma once
 
-// Shows that long work goes on. A terminal gets a line of progress. A pipe or a log gets that line whenever
-// the command has been silent for nearly 30 s.
+// Shows that long work goes on. A terminal gets a bar with a line of progress. A pipe or a log gets the same
+// facts as a plain line, whenever the command has been silent for nearly 30 s.
 
 #include <condition_variable>
 #include <functional>
@@ -30,12 +30,7 @@ class Heartbeat final : public runner::Listener {
 
   void progress(const std::string& line) override;
   void notice(const std::string& line) override;
-
-  /// From now on, the line has a bar and the time that is left.
-  void show_bar();
-
-  /// This share of all work is done.
-  void advance(double share);
+  void completed(const std::optional<runner::Completion>& completion) override;
 
   /// The bar shows this share of a piece of work beside the plan. Without a share, it shows all work again.
   void advance_aside(std::optional<double> share);
@@ -45,7 +40,10 @@ class Heartbeat final : public runner::Listener {
 
  private:
   void beat();
+  double share() const;
+  std::string time_left() const;
   std::string line_with_bar() const;
+  std::string line_for_log() const;
   void draw(const std::string& line) const;
 
   Duration longest_silence_;
@@ -55,10 +53,9 @@ class Heartbeat final : public runner::Listener {
   bool is_over_ = false;
   bool is_muted_ = false;
   std::string line_;
-  std::optional<runner::Stopwatch> since_bar_;
-  double share_ = 0;
+  std::optional<runner::Completion> completion_;
+  runner::Stopwatch since_completion_;
   std::optional<double> aside_;
-  Duration expected_ = 0;  // for all work, when that share was done
   runner::Stopwatch since_start_;
 };
 

@@ -204,7 +204,7 @@ std::string remarks_on(const Draft& draft) {
   if (!is_one && !seen.end.empty()) add("With three nodes, " + seen.end);
   if (!is_one && seen.end.empty())
     add(seen.talks ? "With this command, three nodes talked to each other."
-                   : "With this command, three nodes sent each other nothing within 15 s.");
+                   : "With this command, three idle nodes sent each other nothing within 15 s.");
   if (!is_one && !seen.causes.empty()) add("Mind that " + seen.causes + '.');
   for (const std::string& name : seen.unknown_names)
     add(fmt::format("It looked up {}, which no node has. \"names\" can give it some.", quote(name)));
@@ -282,8 +282,9 @@ Drafted draft_description(runner::Runner& runner, const std::string& command,
   const std::string trouble =
       draft.nodes_in_process > 0 ? ""
       : !draft.seen.end.empty()  ? fmt::format("with three nodes, {}\n", printable(draft.seen.end))
-      : !draft.seen.talks ? "three nodes sent each other nothing, so the command may not name their peers\n"
-                          : "";
+      : !draft.seen.talks && !requests.do_writes_spread
+          ? "three nodes sent each other nothing, so the command may not name their peers\n"
+          : "";
   return {text_of(draft, requests, alone, names), trouble + requests.remarks};
 }
 

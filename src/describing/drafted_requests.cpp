@@ -165,10 +165,11 @@ DraftedRequests tried_requests(const scenario::Programs& programs, const draftin
     has_members = tried.trouble.why.empty() || tried.shows_a_bug();
     requests.members =
         tried.trouble.why.empty()
-            ? remark("\"members\" held in a run with a kill and a quick restart") + tried.lines
+            ? remark("\"members\" works: it followed the death of one node and the restart of another") +
+                  tried.lines
             : remark(
-                  "\"members\" did not hold in a run with a kill and a quick restart, so either it is "
-                  "wrong or the server has a bug: " +
+                  "\"members\" did not follow the death of one node and the restart of another, so either it "
+                  "is wrong or the server has a bug: " +
                   tried.trouble.why) +
                   (has_members ? tried.lines : as_comments(tried.lines));
     if (!tried.trouble.why.empty() && !tried.sees_most)
@@ -193,8 +194,9 @@ DraftedRequests tried_requests(const scenario::Programs& programs, const draftin
     return why_not({.headers = requests.headers, .versions = lines, .members = requests.members}, "");
   });
   const bool works = tried.trouble.why.empty();
+  requests.do_writes_spread = works;
   std::string said =
-      remark(works ? "\"write\" and \"read\" held in a run without faults"
+      remark(works ? "\"write\" and \"read\" work: without faults, every write reached every node"
                    : "\"write\" and \"read\" are guesses, and did not work: " + tried.trouble.why);
   const bool has_more = has_members || is_judged_anyway;
   if (!works && !has_more) said += remark("nothing is checked yet: fix them, or write \"members\"");

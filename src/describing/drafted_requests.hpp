@@ -15,9 +15,10 @@ namespace hearsay::describing {
 /// Each part is whole lines of TOML.
 struct DraftedRequests {
   std::string headers = {};
-  std::string versions = {};  ///< It has `write` and `read`.
-  std::string members = {};   ///< It may have `identity`, too.
-  std::string remarks = {};   ///< These plain lines say which requests were tried, and what came of them.
+  std::string versions = {};      ///< It has `write` and `read`.
+  std::string members = {};       ///< It may have `identity`, too.
+  std::string remarks = {};       ///< These plain lines say which requests were tried, and what came of them.
+  bool do_writes_spread = false;  ///< In a run with these requests, each write reached all nodes.
 };
 
 /// Returns the usual requests for a server that listens like this. `port` is its key of that name.

@@ -13,15 +13,19 @@ namespace hearsay::engine {
 
 /// How far a run has come.
 struct Progress {
+  /// What a run of programs is doing. A run of built-in nodes has no stages.
+  enum class Stage : std::uint8_t { none, start, load, recovery, last_checks, control_run };
+
   Tick now = 0;
-  Tick end = 0;  ///< when the run ends at the latest
+  Tick end = 0;  ///< Built-in nodes end then at the latest. Programs end about then, if they recover at once.
   std::uint64_t published = 0;
-  std::uint64_t committed = 0;
+  std::uint64_t committed = 0;  ///< The commits of programs are counted only after their run.
   std::uint64_t sent = 0;
   std::uint64_t in_flight = 0;
   Duration lag = 0;            ///< the longest time by which the machine was late so far
   Duration waited = 0;         ///< how long the clock has waited for the machine
   bool is_overloaded = false;  ///< the clock has stood still for most of the last seconds
+  Stage stage = Stage::none;
 };
 
 /// Watches a run, and may end it. All calls come on the thread of the run, except `recall`.

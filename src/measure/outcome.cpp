@@ -30,6 +30,15 @@ void count(Summary& summary, const VersionRecord& version) {
   summary.latencies.push_back(version.latency());
 }
 
+/// The place of a quantile among so many `values`, from 1 on. There must be a value.
+std::size_t nearest_rank(std::size_t values, double share) {
+  const auto count = static_cast<double>(values);
+  auto rank = static_cast<std::size_t>(std::ceil(share * count));
+  // The product may round up past a whole number: 0.07 * 100 > 7, but 7 / 100 is 0.07.
+  if (rank > 1 && static_cast<double>(rank - 1) / count >= share) --rank;
+  return std::clamp<std::size_t>(rank, 1, values);
+}
+
 Digest fold(const Digest& so_far, const Digest& next) {
   const std::uint64_t chain[] = {so_far.low, so_far.high, next.low, next.high};
   const XXH128_hash_t hash = XXH3_128bits(chain, sizeof chain);
@@ -198,12 +207,18 @@ Messages& Messages::operator+=(const Messages& other) {
   return *this;
 }
 
+bool is_late(const VersionRecord& version, const Outcome& outcome) {
+  return version.end == End::lost && version.required > 0 &&
+         (version.holding == version.required || (outcome.programs && share_holding(version) >= 1));
+}
+
 Summary summarize(const Outcome& outcome) {
   Summary summary;
   std::uint64_t told = 0;
   std::uint64_t learnings = 0;
   for (const VersionRecord& version : outcome.versions) {
     count(summary, version);
+    if (outcome.programs && is_late(version, outcome)) ++summary.late;
     told += version.sent;
     learnings += version.learnings;
   }
@@ -216,11 +231,12 @@ Summary summarize(const Outcome& outcome) {
 }
 
 Duration quantile(const std::vector<Duration>& ascending, double share) {
-  const auto count = static_cast<double>(ascending.size());
-  auto rank = static_cast<std::size_t>(std::ceil(share * count));
-  // The product may round up past a whole number: 0.07 * 100 > 7, but 7 / 100 is 0.07.
-  if (rank > 1 && static_cast<double>(rank - 1) / count >= share) --rank;
-  return ascending[std::clamp<std::size_t>(rank, 1, ascending.size()) - 1];
+  return ascending[nearest_rank(ascending.size(), share) - 1];
+}
+
+bool falls_on_late_write(const Summary& summary, double share) {
+  return summary.late > 0 &&
+         nearest_rank(summary.latencies.size(), share) <= summary.committed + summary.late;
 }
 
 std::optional<Duration> latency(const Summary& summary, double share) {

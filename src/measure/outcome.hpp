@@ -397,6 +397,7 @@ struct Summary {
   std::uint64_t published = 0;
   std::uint64_t committed = 0;
   std::uint64_t lost = 0;
+  std::uint64_t late = 0;  ///< So many of the lost versions are writes of a program that are late.
   std::uint64_t never_entered = 0;
   std::uint64_t open = 0;
   std::uint64_t overtaken = 0;  ///< committed, though some nodes hold only newer values of its keys
@@ -413,6 +414,9 @@ Summary summarize(const Outcome& outcome);
 /// when it settled.
 double share_holding(const VersionRecord& version);
 
+/// Whether every node got the version, but only after its deadline. A program may take until the run ends.
+bool is_late(const VersionRecord& version, const Outcome& outcome);
+
 /// Nearest rank: the smallest value that at least `share` (0..1) of the values do not exceed; 0: the least.
 /// `ascending` must not be empty.
 Duration quantile(const std::vector<Duration>& ascending, double share);
@@ -420,6 +424,10 @@ Duration quantile(const std::vector<Duration>& ascending, double share);
 /// The quantile of a summary's latencies; nothing if it falls on a lost version, or if no version has
 /// settled.
 std::optional<Duration> latency(const Summary& summary, double share);
+
+/// Whether a quantile that has no latency falls on a late write. Those rank before the writes that never
+/// came.
+bool falls_on_late_write(const Summary& summary, double share);
 
 /// Appends the next run of the same scenario under another seed: sums counts, messages and evidence, joins
 /// the versions, takes the worst lag, and folds the digests in order.

@@ -1,7 +1,9 @@
 #include "programs/after_the_read.hpp"
 
 #include <algorithm>
+#include <set>
 
+#include "faults/heal.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
 #include "programs/checks/new_writes.hpp"
@@ -60,10 +62,28 @@ std::optional<Duration> AfterTheRead::lesson_on(const measure::Flaw& flaw) {
   return haste_.ends_at_failure ? observer_.recall({measure::Lesson::Of::failure, flaw.kind}) : std::nullopt;
 }
 
+/// Steady faults are part of the network, so there is no time after them. The workload has then tested the
+/// delivery already, if each node has taken a write and no check has found anything.
+bool AfterTheRead::has_shown_delivery() {
+  const auto is_steady = [this](const scenario::Fault& each) { return faults::is_steady(each, scenario_); };
+  if (!haste_.trusts_workload || scenario_.clients.watch || !world_.found().findings.empty() ||
+      expectation_on(checks::kUndelivered, scenario_) != nullptr ||
+      !std::ranges::all_of(scenario_.faults, is_steady))
+    return false;
+  const history::Holdings& holdings = world_.history().holdings();
+  std::set<NodeId> writers;
+  for (Slot slot = 0; slot < holdings.versions(); ++slot)
+    if (holdings.is_acknowledged(slot)) writers.insert(holdings.write(slot).node);
+  return writers.size() >= world_.last_writes().nodes();
+}
+
 void AfterTheRead::write_again() {
   if (!needs_last_writes()) return;
   write_once();
   if (goes_on()) await_writers();
+  if (has_shown_delivery())
+    return world_.found().cannot_judge(
+        checks::kUndelivered, "no fault has ended, and the writes of all nodes arrived during the faults");
   // `check` ignores a failure that its baseline has, so a lost version must not hide a mute cluster.
   const bool has_only_losses =
       !haste_.is_in_search && !scenario_.programs.is_second_run &&

@@ -179,8 +179,7 @@ NodeId Cluster::first() const {
 // ---- Programs start and end.
 
 /// The random numbers of a program are part of what a seed means: baselines pair their runs by it.
-host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details& details,
-                              bool is_client) const {
+host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details& details, bool is_client) {
   constexpr std::uint32_t kOneIn = 4;  // of so many nodes, one has its writes trapped. The seed chooses which
   const Machine& machine = of(node);
   const scenario::Filling with = filling(node, details);
@@ -203,7 +202,8 @@ host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details&
       .private_paths = machine.private_paths,
       .absent = programs_.absent,
       .stalls = is_client ? std::vector<Stall>() : machine.stalls,
-      .begins_trace = options_.has_network && !is_client ? checks::begins_trace : nullptr};
+      .begins_trace = options_.has_network && !is_client ? checks::begins_trace : nullptr,
+      .calls = &calls_};
   if (machine.container) {
     setup.command.container = machine.container->settings();
     setup.command.environment.insert(setup.command.environment.end(),

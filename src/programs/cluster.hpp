@@ -201,6 +201,9 @@ class Cluster {
   /// The program of each machine; null: it is down.
   std::vector<host::Node*> programs() const;
 
+  /// Returns the trapped calls of all programs and commands so far. See host::Setup::calls.
+  std::uint64_t calls() const { return calls_; }
+
   /// Returns the stacks of the program's threads, and adds them to its log. They are empty if they cannot be
   /// taken. The program can then only be killed.
   Stacks dump_stacks(NodeId node);
@@ -267,7 +270,7 @@ class Cluster {
   NodeId first_of(NodeId node) const { return options_.shares_machine ? 0 : node; }
   Machine& of(NodeId node) { return all_[first_of(node)]; }
   const Machine& of(NodeId node) const { return all_[first_of(node)]; }
-  host::Setup setup_of(NodeId node, std::string_view line, const Details& details, bool is_client) const;
+  host::Setup setup_of(NodeId node, std::string_view line, const Details& details, bool is_client);
   Tick moment_of_start(Tick wanted) const;
   void prepare_folder(NodeId node);
   Tick clock_of(NodeId node) const;
@@ -286,6 +289,7 @@ class Cluster {
   Options options_;
   Tick virtual_now_ = 0;
   Tick began_ = 0;
+  std::uint64_t calls_ = 0;
   int at_once_ = 0;  // how often programs have run since time last advanced
   std::chrono::steady_clock::time_point made_ = std::chrono::steady_clock::now();
   host::Folder folder_;

@@ -35,6 +35,7 @@ class Phases : private AfterTheRead {
     if (never_ends ||
         std::ranges::any_of(scenario.faults, [](const auto& fault) { return fault.window.every != 0; }))
       calm_since_ = last_;
+    expected_end_ = std::max(lasts_until_, writes_end_) + pace_.stays_right;
   }
 
   OneRun run() try {
@@ -44,7 +45,7 @@ class Phases : private AfterTheRead {
                   : purpose == Purpose::calm_writes  ? OneRun{.writes = measure_writes()}
                                                      : run_all();
     measure::Programs& found = made.outcome.programs.emplace(world_.found());
-    found.effort.add(name_of(purpose), found.work);
+    found.effort.add(name_of(purpose), {.runs = 1, .work = found.work, .calls = world_.cluster().calls()});
     second_runs_.report(found);
     if (!made.why_blind.empty()) made.why_blind = world_.transport().explained(made.why_blind);
     return made;
@@ -200,7 +201,7 @@ class Phases : private AfterTheRead {
       const Duration pause = world_.begin_round();
       round_began_ = now();
       work_before_round_ = world_.found().work;
-      for (Tick* time : {&last_, &writes_end_, &lasts_until_, &calm_since_})
+      for (Tick* time : {&last_, &writes_end_, &lasts_until_, &calm_since_, &expected_end_})
         if (*time > ended && *time != kNever) *time += pause;
     }
   }
@@ -377,10 +378,15 @@ class Phases : private AfterTheRead {
   Usages usages_;
 };
 
-/// Passes on nothing but an interruption, and what the search recalls.
+/// Passes on nothing but an interruption, the progress, and what the search recalls.
 class Unseen final : public engine::Observer {
  public:
   explicit Unseen(engine::Observer& of_run) : outer_(&of_run) {}
+  void progress(const engine::Progress& progress) override {
+    engine::Progress of_control = progress;
+    of_control.stage = engine::Progress::Stage::control_run;
+    outer_->progress(of_control);
+  }
   bool interrupted() override { return outer_->interrupted(); }
   std::optional<Duration> recall(const measure::Lesson& lesson) override { return outer_->recall(lesson); }
 

@@ -94,6 +94,7 @@ scenario::Scenario prepare(scenario::Scenario scenario, const RunRequest& reques
       .reuses_answers = value(row.reuses_answers, before.reuses_answers),
       .ends_once_settled = repeats ? before.ends_once_settled : request.ending != RunEnding::full,
       .waits_for_news = repeats ? before.waits_for_news : request.ending == RunEnding::brief_unless_news,
+      .trusts_workload = repeats ? before.trusts_workload : request.trusts_workload,
       .ends_at_failure = value(row.ends_at_failure, before.ends_at_failure),
       .wanted = repeats ? before.wanted : request.wanted,
       .patience = value(row.has_patience, before.patience.has_value()) ? std::optional(kWorkOfPatience)

@@ -21,7 +21,8 @@
 //    Nothing new is reported from a shortcut: a run without it confirms the result first
 //    (questions/try/confirm.cpp, questions/shrink/shrink.cpp).
 // 4. After the last read, a check that is in doubt may watch the cluster for five more minutes, and new
-//    writes get their own wait (after_the_read.cpp).
+//    writes get their own wait (after_the_read.cpp). `run` leaves that wait out if no fault has ended, and
+//    the writes of all nodes have arrived in spite of the faults.
 
 #include <cstdint>
 #include <optional>
@@ -45,6 +46,7 @@ struct RunRequest {
   std::optional<NodeId> hung_node = {};  ///< This node gets all of `hangs_after`.
   RunEnding ending = RunEnding::full;
   bool has_short_hangs = false;  ///< The caller confirms a new hang, or knows the hang already.
+  bool trusts_workload = false;  ///< No baseline and no saved failure needs the result.
 };
 
 /// Some purposes ask about another run, and inherit from it. For those, pass the prepared scenario of that

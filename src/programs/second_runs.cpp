@@ -72,7 +72,7 @@ OneRun SecondRuns::run_shared(const Scenario& calm) {
   lock.unlock();
   const std::scoped_lock measuring(own);
   if (!made.calm && !made.writers) made = run_(calm);
-  effort_.add(name_of(calm.programs.purpose), made.outcome.programs.value().work,
+  effort_.add(name_of(calm.programs.purpose), made.outcome.programs.value().effort.total(),
               std::hash<std::string>()(identity) | 1);
   return {.calm = made.calm, .writers = made.writers};
 }

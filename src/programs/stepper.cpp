@@ -9,6 +9,17 @@
 #include "programs/checks/wait.hpp"
 
 namespace hearsay::programs {
+namespace {
+
+engine::Progress::Stage stage_of(history::Phase phase) {
+  using history::Phase;
+  using Stage = engine::Progress::Stage;
+  if (phase < Phase::load) return Stage::start;
+  if (phase < Phase::wait) return Stage::load;
+  return phase == Phase::wait ? Stage::recovery : Stage::last_checks;
+}
+
+}  // namespace
 
 /// Call this after each step.
 void Stepper::watch() {
@@ -26,7 +37,10 @@ void Stepper::watch() {
   const auto real = std::chrono::steady_clock::now();
   if (real < next_progress_) return;
   next_progress_ = real + std::chrono::milliseconds(100);
-  observer_.progress(engine::progress_of(world_.ledger(), world_.history().has_begun() ? now() : 0, last_));
+  engine::Progress progress =
+      engine::progress_of(world_.ledger(), world_.history().has_begun() ? now() : 0, expected_end_);
+  progress.stage = stage_of(world_.history().phase().phase);
+  observer_.progress(progress);
 }
 
 /// The phases after the end have a load of their own, so the limit does not fit them.

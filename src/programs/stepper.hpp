@@ -54,7 +54,8 @@ class Stepper {
   engine::Observer& observer_;
   World world_;
   Tick last_ = scenario::last_deadline(scenario_);  // the load ends then at the latest
-  std::uint64_t extra_budget_ = 0;                  // for waits beyond the quiet time
+  Tick expected_end_ = 0;           // The run ends about then, if the cluster recovers at once.
+  std::uint64_t extra_budget_ = 0;  // for waits beyond the quiet time
   bool interrupted_ = false;
   bool has_failed_ = false;  // so that the run cannot go on
 

@@ -15,11 +15,13 @@ namespace {
 /// decided.
 class SuiteCheck {
  public:
-  SuiteCheck(runner::Runner& runner, const std::vector<Comparison>& all, const CheckTerms& terms)
-      : runner_(runner), all_(all), terms_(terms), checked_(all.size()) {}
+  SuiteCheck(runner::Runner& runner, const std::vector<Comparison>& all, const CheckTerms& terms,
+             runner::Listener& listener)
+      : runner_(runner), all_(all), terms_(terms), plan_(listener, all.size()), checked_(all.size()) {}
 
-  std::vector<Checked> run(runner::Listener& listener) && {
-    begin(listener);
+  std::vector<Checked> run() && {
+    plan_first_runs();
+    begin();
     for (std::size_t i = 0; i < all_.size(); ++i)
       if (open_.contains(i)) look_at(i);
     for (std::optional<std::size_t> next; !runner_.interrupted() && (next = most_urgent());) extend(*next);
@@ -30,14 +32,22 @@ class SuiteCheck {
   }
 
  private:
+  void plan_first_runs() {
+    expect_first_runs(all_, plan_);
+    for (std::size_t i = 0; i < all_.size(); ++i)
+      if (all_[i].lacks_baseline()) plan_.finish(i);
+    if (std::ranges::any_of(all_, &Comparison::adds_runs)) plan_.set_estimate(runner::Estimate::at_least);
+  }
+
   /// A storm costs as much as 30 runs, and the command fails anyway. So its program gets no further scenario.
-  void begin(runner::Listener& listener) {
+  void begin() {
     std::set<std::string> storming;
     std::set<std::string> costly;  // Their later scenarios begin with one run, until that traffic is decided.
     for (std::size_t i = 0; i < all_.size() && !runner_.interrupted(); ++i) {
+      if (i > 0 && !open_.contains(i - 1)) plan_.finish(i - 1);
       if (all_[i].lacks_baseline() || storming.contains(all_[i].scenario.programs.command)) continue;
       try {
-        CheckedRuns runs(runner_, all_, i, terms_, listener);
+        CheckedRuns runs(runner_, all_, i, terms_, plan_);
         runs.begin(costly.contains(all_[i].scenario.programs.command));
         if (!runs.has_both_sides()) continue;
         if (runs.has_storm()) storming.insert(all_[i].scenario.programs.command);
@@ -67,6 +77,7 @@ class SuiteCheck {
     });
     has_failed_ |= check.verdict == verdict::Verdict::fail;
     open_.erase(i);
+    plan_.finish(i);
   }
 
   const report::Check& judge(std::size_t i, const std::string& why_cut_short) {
@@ -105,6 +116,7 @@ class SuiteCheck {
   runner::Runner& runner_;
   const std::vector<Comparison>& all_;
   const CheckTerms& terms_;
+  runner::WorkPlan plan_;
   std::vector<Checked> checked_;
   std::map<std::size_t, CheckedRuns> open_;
   std::size_t parts_ = 0;  // They share the chance of a false alarm.
@@ -116,7 +128,7 @@ class SuiteCheck {
 
 std::vector<Checked> check(runner::Runner& runner, const std::vector<Comparison>& all,
                            const CheckTerms& terms, runner::Listener& listener) {
-  return SuiteCheck(runner, all, terms).run(listener);
+  return SuiteCheck(runner, all, terms, listener).run();
 }
 
 }  // namespace hearsay::questions

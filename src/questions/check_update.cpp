@@ -96,12 +96,22 @@ std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vec
   std::vector<NewBaseline> made(all.size());
   std::map<std::size_t, CheckedRuns> begun;
   std::size_t scenarios = old.size();
+  runner::WorkPlan plan(listener, all.size());
+  expect_first_runs(all, plan);
   for (std::size_t i = 0; i < all.size() && !runner.interrupted(); ++i) {
     scenarios += old.contains(all[i].scenario.name) ? 0 : 1;
     try {
-      if (CheckedRuns runs(runner, all, i, terms, listener); runs.begin()) begun.emplace(i, std::move(runs));
+      CheckedRuns runs(runner, all, i, terms, plan);
+      if (all[i].adds_runs && begun.empty()) plan.set_estimate(runner::Estimate::at_least);
+      if (!runs.begin()) continue;
+      plan.set_estimate(runner::Estimate::about);
+      // Until the later scenarios have run, they are taken to get as many runs as this one.
+      for (std::size_t later = i; later < all.size(); ++later)
+        if (all[later].adds_runs) plan.expect(later, runs.most_runs(all.size()));
+      begun.emplace(i, std::move(runs));
     } catch (...) {
       made[i].thrown = std::current_exception();
+      plan.finish(i);
     }
   }
   if (!runner.interrupted()) tell_estimate(begun, all.size(), listener);

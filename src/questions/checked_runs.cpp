@@ -10,7 +10,6 @@
 #include "results/regression/alarms.hpp"
 #include "results/regression/amounts.hpp"
 #include "results/regression/unpaired_test.hpp"
-#include "runner/listening.hpp"
 #include "runner/runs_at_once.hpp"
 
 namespace hearsay::questions {
@@ -26,27 +25,16 @@ void need_same_time(const std::string& before, const std::string& now) {
       now, before, now == "real" ? ", or use a machine that has virtual time" : ""));
 }
 
-/// Tells the progress of a batch as a part of all runs.
-class LaterBatch final : public runner::Forwarding<runner::Watch> {
- public:
-  LaterBatch(runner::Watch& all, std::uint32_t earlier) : Forwarding(all), earlier_(earlier) {}
-
-  void done(std::uint32_t runs) override { next_.done(earlier_ + runs); }
-
- private:
-  std::uint32_t earlier_;
-};
-
 }  // namespace
 
 CheckedRuns::CheckedRuns(runner::Runner& runner, const std::vector<Comparison>& all, std::size_t index,
-                         const CheckTerms& terms, runner::Listener& listener)
+                         const CheckTerms& terms, runner::WorkPlan& plan)
     : runner_(runner),
       work_(all[index]),
-      title_(work_.scenario.name +
-             (all.size() > 1 ? fmt::format(" (scenario {} of {})", index + 1, all.size()) : "")),
+      title_(work_.scenario.name + (all.size() > 1 ? fmt::format(" ({} of {})", index + 1, all.size()) : "")),
       terms_(terms),
-      listener_(listener) {}
+      plan_(plan),
+      part_(index) {}
 
 bool CheckedRuns::begin(bool only_one) {
   if (work_.measure_older) {
@@ -59,10 +47,12 @@ bool CheckedRuns::begin(bool only_one) {
 
 bool CheckedRuns::extend_to(std::uint32_t runs) {
   const runner::Stopwatch stopwatch;
-  if (!work_.scenario.programs.command.empty())
+  if (!work_.scenario.programs.command.empty()) {
     run_programs(runs);
-  else if (auto all = runner::run_merged(runner_, work_.scenario, runs, listener_, title_))
-    now_ = std::move(all);
+  } else {
+    runner::Progress progress(plan_, part_, runs, title_);
+    if (auto all = runner::run_merged(runner_, work_.scenario, runs, progress)) now_ = std::move(all);
+  }
   spent_ += stopwatch.passed();
   if (work_.before && now_) need_same_time(work_.before->time, time_of(*now_));
   return !runner_.interrupted() && now_;
@@ -105,7 +95,7 @@ void CheckedRuns::run_in_turns(const std::vector<Side>& sides, std::uint32_t run
   const auto made = [](const Side& side) { return side.runs->has_value() ? side.runs->value().runs : 0; };
   std::uint32_t left = 0;
   for (const Side& side : sides) left += runs - std::min(runs, made(side));
-  runner::Progress progress(listener_, std::nullopt, left, title_);
+  runner::Progress progress(plan_, part_, left, title_);
   bool goes_on = true;
   std::uint32_t next = made(sides.back());
   for (std::uint32_t done = 0; done < left && goes_on && !runner_.interrupted();) {
@@ -124,7 +114,7 @@ void CheckedRuns::run_in_turns(const std::vector<Side>& sides, std::uint32_t run
       runner::merge_next(*owners[i]->runs, *std::move(run.outcome));
       return goes_on;
     };
-    LaterBatch batch(progress, done);
+    runner::LaterBatch batch(progress, done);
     runner_.run_each(scenarios, take, batch);
     done += static_cast<std::uint32_t>(owners.size());
   }
@@ -156,6 +146,11 @@ std::uint32_t CheckedRuns::next_look(const report::Check& check, std::size_t sce
   const auto seeds = static_cast<std::uint32_t>(work_.before.value().figures.runs());
   const std::uint32_t next = std::min({2 * made, most_runs(scenarios), made < seeds ? seeds : 2 * made});
   return is_open && next > made ? next : 0;
+}
+
+void expect_first_runs(const std::vector<Comparison>& all, runner::WorkPlan& plan) {
+  for (std::size_t i = 0; i < all.size(); ++i)
+    plan.expect(i, std::uint64_t{all[i].runs} * (all[i].older ? 2 : 1));
 }
 
 bool looks_worse(const report::Check& check) {

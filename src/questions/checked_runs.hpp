@@ -10,8 +10,9 @@ namespace hearsay::questions {
 /// returns false if it is interrupted. The whole runs so far stay.
 class CheckedRuns {
  public:
+  /// The plan has one part for each scenario.
   CheckedRuns(runner::Runner& runner, const std::vector<Comparison>& all, std::size_t index,
-              const CheckTerms& terms, runner::Listener& listener);
+              const CheckTerms& terms, runner::WorkPlan& plan);
 
   /// Makes the first runs, or only one of them.
   bool begin(bool only_one = false);
@@ -50,11 +51,15 @@ class CheckedRuns {
   Comparison work_;
   std::string title_;  // in the line of progress
   const CheckTerms& terms_;
-  runner::Listener& listener_;
+  runner::WorkPlan& plan_;
+  std::size_t part_;
   std::optional<measure::Outcome> now_;
   std::optional<measure::Outcome> older_;
   Duration spent_ = 0;
 };
+
+/// Gives the part of each scenario its first runs.
+void expect_first_runs(const std::vector<Comparison>& all, runner::WorkPlan& plan);
 
 /// Whether the check may still fail with more runs.
 bool looks_worse(const report::Check& check);

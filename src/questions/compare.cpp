@@ -1,8 +1,7 @@
 #include "questions/compare.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "questions/standing.hpp"
@@ -16,14 +15,33 @@ namespace {
 class ComparedRows {
  public:
   ComparedRows(runner::Runner& runner, const std::vector<Variant>& rows, runner::Listener& listener)
-      : runner_(runner), rows_(rows), listener_(listener), merged_(rows.size()) {}
+      : runner_(runner), rows_(rows), work_(listener), merged_(rows.size()) {}
 
-  std::vector<runner::Runs> run(const ComparePlan& plan) && {
+  std::vector<runner::Runs> run_equally_often(std::uint32_t runs) && {
+    std::vector<std::uint32_t> wanted(rows_.size(), runs);
+    while (!extend_to(wanted) && !runner_.interrupted()) {
+      const auto failed =
+          std::ranges::find_if(merged_, [](const auto& row) { return row.thrown != nullptr; });
+      if (failed == merged_.end() || wanted[static_cast<std::size_t>(failed - merged_.begin())] == 0) break;
+      std::fill(wanted.begin() + (failed - merged_.begin()), wanted.end(), 0);
+      std::fill(std::next(failed), merged_.end(), runner::Runs());
+    }
+    return std::move(merged_);
+  }
+
+  std::vector<runner::Runs> run_until_decided(const ComparePlan& plan) && {
     std::vector<std::uint32_t> wanted(rows_.size(), 1);
+    work_.expect(0, rows_.size() * (plan.has_gate ? regression::kFirstRuns : kFirstLook));
+    work_.set_estimate(runner::Estimate::at_least);
     if (!extend_to(wanted)) return std::move(merged_);
     const auto [first, most] = runs_within_budget(plan.has_gate);
     std::ranges::fill(wanted, first);
-    while (extend_to(wanted)) {
+    for (;;) {
+      work_.finish(0);  // The next runs replace the guess.
+      if (std::ranges::max(wanted) >= most) work_.set_estimate(runner::Estimate::about);
+      const bool is_whole = extend_to(wanted);
+      for (runner::Runs& row : merged_) row.outcome.value().sequential = row.outcome.value().runs > 1;
+      if (!is_whole) break;
       const std::vector<std::uint32_t> made = wanted;
       for (const std::size_t row : undecided_rows(plan)) wanted[row] = std::min(2 * wanted[row], most);
       if (wanted == made) break;
@@ -56,34 +74,60 @@ class ComparedRows {
     return {first, std::max(first, within(kMostRealTime / 3, kFirstLook << (kLooks - 1)))};
   }
 
-  /// The rows take turns, so a machine that gets busy slows all of them. Returns false if the work ended
-  /// early.
+  /// One run of one row. A round has the runs with the same number.
+  struct Turn {
+    std::size_t row;
+    std::uint32_t round;
+  };
+
+  std::uint32_t runs_of(std::size_t row) const {
+    return merged_[row].outcome ? merged_[row].outcome->runs : 0;
+  }
+
+  /// Returns false if the work ended early.
   bool extend_to(const std::vector<std::uint32_t>& wanted) {
-    const std::uint32_t runs = std::ranges::max(wanted);
+    constexpr std::size_t kRunsOfBatch = 512;  // Each run of a batch needs its own copy of the scenario.
+    std::uint64_t left = 0;
+    for (std::size_t row = 0; row < rows_.size(); ++row)
+      left += wanted[row] - std::min(wanted[row], runs_of(row));
+    if (left == 0) return true;
+    runner::Progress progress(work_, 0, left);
+    const std::uint32_t rounds = std::ranges::max(wanted);
+    std::uint32_t round = 0;
+    for (std::uint64_t done = 0; done < left;) {
+      std::vector<Turn> turns;
+      for (; round < rounds && turns.size() < kRunsOfBatch; ++round)
+        for (std::size_t row = 0; row < rows_.size(); ++row)
+          if (round >= runs_of(row) && round < wanted[row]) turns.push_back({row, round});
+      runner::LaterBatch batch(progress, done);
+      if (!run_batch(turns, batch)) return false;
+      done += turns.size();
+    }
+    return true;
+  }
+
+  /// A round counts only as a whole, unless it is the first one. Returns false if the work ended early.
+  bool run_batch(const std::vector<Turn>& turns, runner::Watch& watch) {
     std::vector<scenario::Scenario> scenarios;
-    std::vector<std::size_t> owners;
-    for (std::uint32_t run = 0; run < runs; ++run)
-      for (std::size_t row = 0; row < rows_.size(); ++row)
-        if (const std::optional<measure::Outcome>& made = merged_[row].outcome;
-            run < wanted[row] && (!made || run >= made->runs)) {
-          scenario::set_seed(scenarios.emplace_back(rows_[row].scenario), rows_[row].scenario.seed + run);
-          owners.push_back(row);
-        }
-    if (scenarios.empty()) return true;
-    runner::Progress progress(listener_, std::nullopt, static_cast<std::uint32_t>(scenarios.size()),
-                              runs == 1 ? "a first run of each row" : fmt::format("towards {} runs", runs));
-    std::size_t taken = 0;
+    for (const auto& [row, round] : turns)
+      scenario::set_seed(scenarios.emplace_back(rows_[row].scenario), rows_[row].scenario.seed + round);
+    std::size_t merged = 0;
+    std::vector<runner::Runs> of_round;
     const auto take = [&](std::size_t index, runner::Runs run) {
-      runner::Runs& row = merged_[owners[index]];
-      if (!runner_.interrupted()) row.thrown = run.thrown;
+      if (!runner_.interrupted()) merged_[turns[index].row].thrown = run.thrown;
       if (!run.outcome || run.outcome->interrupted) return false;
-      runner::merge_next(row.outcome, *std::move(run.outcome));
-      row.outcome.value().sequential = runs > 1;
-      ++taken;
+      of_round.push_back(std::move(run));
+      const std::uint32_t round = turns[index].round;
+      if (round > 0 && index + 1 < turns.size() && turns[index + 1].round == round) return true;
+      for (runner::Runs& each : std::exchange(of_round, {})) {
+        runner::Runs& row = merged_[turns[merged++].row];
+        runner::merge_next(row.outcome, std::move(each.outcome).value());
+        row.spent += each.spent;
+      }
       return true;
     };
-    runner_.run_each(scenarios, take, progress);
-    return taken == scenarios.size();
+    runner_.run_each(scenarios, take, watch);
+    return merged == turns.size();
   }
 
   std::vector<std::size_t> undecided_rows(const ComparePlan& plan) const {
@@ -102,7 +146,7 @@ class ComparedRows {
 
   runner::Runner& runner_;
   const std::vector<Variant>& rows_;
-  runner::Listener& listener_;
+  runner::WorkPlan work_;
   std::vector<runner::Runs> merged_;
 };
 
@@ -110,7 +154,12 @@ class ComparedRows {
 
 std::vector<runner::Runs> run_until_decided(runner::Runner& runner, const std::vector<Variant>& rows,
                                             const ComparePlan& plan, runner::Listener& listener) {
-  return ComparedRows(runner, rows, listener).run(plan);
+  return ComparedRows(runner, rows, listener).run_until_decided(plan);
+}
+
+std::vector<runner::Runs> run_equally_often(runner::Runner& runner, const std::vector<Variant>& rows,
+                                            std::uint32_t runs, runner::Listener& listener) {
+  return ComparedRows(runner, rows, listener).run_equally_often(runs);
 }
 
 }  // namespace hearsay::questions

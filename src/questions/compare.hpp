@@ -1,9 +1,9 @@
 #pragma once
 
-// Measures the rows of a comparison whose runs are expensive: those of programs, and of live nodes.
+// Measures the rows of a comparison.
 //
-// All rows get the same seeds. After the first look, a row that needs more runs doubles them, and the
-// reference keeps up with it.
+// All rows get the same seeds, and take turns. So a machine that gets busy slows all of them, and an
+// interruption leaves them equally many runs.
 
 #include <cstdint>
 #include <exception>
@@ -35,9 +35,15 @@ struct ComparePlan {
   std::function<void(std::uint32_t made, std::uint32_t next)> goes_on = {};
 };
 
-/// Returns the merged runs of each row. The work ends at an interruption, or when a run throws.
+/// Returns the merged runs of each row. After the first look, a row that needs more runs doubles them, and
+/// the reference keeps up with it. The work ends at an interruption, or when a run throws.
 std::vector<runner::Runs> run_until_decided(runner::Runner& runner, const std::vector<Variant>& rows,
                                             const ComparePlan& plan,
+                                            runner::Listener& listener = runner::nobody());
+
+/// Gives each row so many runs. If a run throws, its row and the later ones are left out.
+std::vector<runner::Runs> run_equally_often(runner::Runner& runner, const std::vector<Variant>& rows,
+                                            std::uint32_t runs,
                                             runner::Listener& listener = runner::nobody());
 
 }  // namespace hearsay::questions

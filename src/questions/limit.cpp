@@ -98,20 +98,24 @@ struct Tried {
 class LimitSearch {
  public:
   /// `near`: how many of kStrides strides may remain between the row that holds and the one that fails.
-  LimitSearch(runner::Runner& runner, runner::Listener& listener, const std::vector<Variant>& variants,
-              const SearchOptions& options, std::size_t near)
+  LimitSearch(runner::Runner& runner, runner::WorkPlan& plan, std::size_t part,
+              const std::vector<Variant>& variants, const SearchOptions& options, std::size_t near)
       : runner_(runner),
-        listener_(listener),
+        plan_(plan),
+        part_(part),
         options_(options),
         variants_(variants),
         condition_(condition_of(options.until, variants.front().scenario)),
         last_(variants.size() - 1),
         strides_(std::min(kStrides, last_)),
-        near_(std::max<std::size_t>(1, near * strides_ / kStrides)) {}
+        near_(std::max<std::size_t>(1, near * strides_ / kStrides)) {
+    const std::uint64_t versions = variants.front().scenario.publish.versions;
+    plan_.expect(part_, options.few_runs ? kRunsOfASearch : kMostWork / kWorkOfAVersion / versions);
+  }
 
-  /// A new search with the same options.
+  /// A new search with the same options, as the next part of the plan.
   LimitSearch of_other_rows(const std::vector<Variant>& variants, std::size_t near) const {
-    return {runner_, listener_, variants, options_, near};
+    return {runner_, plan_, part_ + 1, variants, options_, near};
   }
 
   /// Returns false if it was interrupted. `rows` has what was tried in any case.
@@ -343,11 +347,6 @@ class LimitSearch {
   bool is_full(std::size_t row) const { return tried_.at(row).runs >= options_.max_runs; }
   bool spent() const { return work_ >= kMostWork; }
 
-  std::string time_left() const {
-    if (work_ == 0 || spent()) return "";
-    return fmt::format(" (search: up to {} more)", stopwatch_.time_for(kMostWork - work_, work_));
-  }
-
   std::uint64_t first_runs(std::size_t row) const {
     const std::uint64_t versions = variants_[row].scenario.publish.versions;
     return (kFirstVersions + versions - 1) / versions;
@@ -373,8 +372,8 @@ class LimitSearch {
     scenario::Scenario scenario = variants_[row].scenario;
     scenario.seed += row * kSeeds + (before == tried_.end() ? 0 : before->second.runs);
     const Setting& setting = variants_[row].settings.front();
-    const auto outcome = runner::run_merged(runner_, scenario, static_cast<std::uint32_t>(runs), listener_,
-                                            report::named(setting.key, setting.value) + time_left());
+    runner::Progress progress(plan_, part_, runs, report::named(setting.key, setting.value));
+    const auto outcome = runner::run_merged(runner_, scenario, static_cast<std::uint32_t>(runs), progress);
     if (!outcome) throw Interruption();
     are_coupled_ |= outcome->unit == measure::Unit::run;
     share_fate_ |= std::ranges::any_of(outcome->faults, &measure::Evidence::shared);
@@ -389,10 +388,13 @@ class LimitSearch {
     work_ +=
         (is_quick ? 1 : kWorkOfOtherMessages) * more.messages + kWorkOfAVersion * more.demand.rate.versions();
     if (options_.few_runs) work_ += runs * (kMostWork / kRunsOfASearch);
+    runs_ += runs;
+    plan_.expect(part_, runs_ * kMostWork / std::max<std::uint64_t>(work_, 1));
   }
 
   runner::Runner& runner_;
-  runner::Listener& listener_;
+  runner::WorkPlan& plan_;
+  std::size_t part_;
   const SearchOptions& options_;
   const std::vector<Variant>& variants_;
   verdict::Condition condition_;
@@ -401,7 +403,7 @@ class LimitSearch {
   std::size_t near_;
   std::map<std::size_t, Tried> tried_;
   std::map<std::size_t, report::LimitRow> batches_;
-  runner::Stopwatch stopwatch_;
+  std::uint64_t runs_ = 0;
   std::uint64_t work_ = 0;
   bool are_coupled_ = false;  // versions share messages
   bool share_fate_ = false;   // a fault draws something for a whole run, so only runs are independent
@@ -469,8 +471,11 @@ report::Limit search_limit(runner::Runner& runner, const std::string& key, const
     explain_faults(rows, limit);
     return limit;
   }
-  LimitSearch search(runner, listener, rows, options, kNear);
+  runner::WorkPlan plan(listener, 2, runner::Estimate::at_most);
+  plan.finish(1);  // Only the answer shows whether a search with the next fanout follows.
+  LimitSearch search(runner, plan, 0, rows, options, kNear);
   limit.interrupted = !search.run();
+  plan.finish(0);
   limit.rows = search.rows();
   explain_faults(rows, limit);
   limit.coupled = search.ignores_coupling();

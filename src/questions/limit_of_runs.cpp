@@ -23,8 +23,10 @@ class SearchOfRuns {
       : runner_(runner),
         variants_(variants),
         options_(options),
-        listener_(listener),
-        last_(variants.size() - 1) {}
+        plan_(listener, 1, runner::Estimate::at_most),
+        last_(variants.size() - 1) {
+    plan_.expect(0, kRunsOfASearch);
+  }
 
   /// Returns false if it was interrupted.
   bool run() {
@@ -80,8 +82,8 @@ class SearchOfRuns {
     scenario::Scenario scenario = expecting_only(options_.until, variants_[row].scenario);
     scenario.seed += row * kSeeds + tried.runs;
     const auto runs = static_cast<std::uint32_t>(std::min(kAtOnce, options_.max_runs - tried.runs));
-    const auto outcome =
-        runner::run_merged(runner_, scenario, runs, listener_, report::named(setting.key, setting.value));
+    runner::Progress progress(plan_, 0, runs, report::named(setting.key, setting.value));
+    const auto outcome = runner::run_merged(runner_, scenario, runs, progress);
     if (!outcome) return false;
     const auto count = [&](verdict::Verdict least) {
       const auto held =
@@ -109,7 +111,7 @@ class SearchOfRuns {
   runner::Runner& runner_;
   const std::vector<Variant>& variants_;
   const SearchOptions& options_;
-  runner::Listener& listener_;
+  runner::WorkPlan plan_;
   std::size_t last_;
   std::map<std::size_t, report::LimitRow> tried_;
   std::uint32_t runs_ = 0;

@@ -109,6 +109,7 @@ std::optional<Strength> strength_of(runner::Runner& runner, const scenario::Scen
   constexpr std::uint32_t kEnough = 5;  // Another build then misses the bug in fewer than 1 of 100 cases.
   constexpr std::uint32_t kMostRuns = 160;
   Strength found;
+  runner::WorkPlan plan(listener, 1, runner::Estimate::at_least);
   for (std::uint32_t wanted = kLeastRunsOfTest; wanted <= kMostRuns && found.showing < kEnough; wanted *= 2) {
     std::vector<scenario::Scenario> runs(wanted - found.runs, test);
     for (std::size_t i = 0; i < runs.size(); ++i) scenario::set_seed(runs[i], test.seed + found.runs + i);
@@ -120,7 +121,7 @@ std::optional<Strength> strength_of(runner::Runner& runner, const scenario::Scen
           ++(bug.signature() == signature ? found.showing : found.others[bug.signature()]);
       return true;
     };
-    runner::Progress progress(listener, std::nullopt, static_cast<std::uint32_t>(runs.size()), "nearby runs");
+    runner::Progress progress(plan, 0, runs.size(), "counting the runs of the test that show the bug");
     runner.run_each(runs, take, progress);
     if (runner.interrupted()) return {};
     found.runs = wanted;

@@ -12,9 +12,13 @@
 #include <csignal>
 #include <exception>
 #include <limits>
+#include <map>
+#include <memory>
+#include <mutex>
 #include <new>
 #include <string_view>
 #include <thread>
+#include <tuple>
 #include <vector>
 
 #include "base/errors.hpp"
@@ -200,6 +204,20 @@ double bytes_needed(const scenario::Scenario& scenario, bool with_events, double
 }
 
 /// `what`: the things that need the memory. `lower`: the settings that help.
+/// Calls `bytes_needed` once for all copies of a scenario that differ only in their seeds.
+double measured_once(const scenario::Scenario& scenario, const Fit& how, double enough, double limit) {
+  using Identity = std::tuple<std::shared_ptr<const scenario::Table>, double, std::size_t, bool, double>;
+  static std::mutex mutex;
+  static std::map<Identity, double> known;
+  const Identity identity = {scenario.written, size_of(scenario).product(), scenario.faults.size(),
+                             how.with_events, enough};
+  const std::lock_guard lock(mutex);
+  if (const auto found = known.find(identity); found != known.end() && scenario.written) return found->second;
+  ProgressLine line(*how.listener);
+  line.say("measuring how much memory this needs");
+  return known[identity] = bytes_needed(scenario, how.with_events, enough, limit);
+}
+
 [[noreturn]] void refuse(const std::string& what, double need, std::string_view lower) {
   const std::string figures = need == kNoRoom ? fmt::format("more than the {} of memory that Hearsay may use",
                                                             format_bytes(memory_available()))
@@ -222,9 +240,7 @@ std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t mo
     refuse(fmt::format("the results of {} runs of {} versions", how.runs, scenario.publish.versions), results,
            "--repeat or publish.versions");
   if (most_messages(scenario) * kPerMessage * most <= for_all) return most;
-  ProgressLine line(*how.listener);
-  line.say("measuring how much memory this needs");
-  const double need = bytes_needed(scenario, how.with_events, for_all / most, limit);
+  const double need = measured_once(scenario, how, for_all / most, limit);
   if (need > limit)
     refuse(fmt::format("{} nodes", scenario.cluster.nodes), need,
            "cluster.nodes, gossip.fanout or publish.versions");

@@ -189,7 +189,7 @@ Runs LocalRunner::run(const Job& job, Watch& watch) {
   const Run world = noting_facts(world_named(job.scenario.world).run, job.scenario, job.runs);
   SignalWatch with_signals(watch);
   return run_all(job.scenario, job.enough ? job.most_runs : job.runs, threads,
-                 advising(job.wrap ? job.wrap(world) : world), with_signals, job.enough);
+                 advising(job.wrap ? job.wrap(world) : world), with_signals, job.enough, job.step);
 }
 
 void LocalRunner::run_each(const std::vector<scenario::Scenario>& scenarios, const Take& take, Watch& watch) {

@@ -1,11 +1,15 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "base/time.hpp"
+#include "runner/listening.hpp"
 #include "runner/repeat.hpp"
 
 namespace hearsay::runner {
@@ -30,6 +34,27 @@ class Stopwatch {
   std::chrono::steady_clock::time_point begin_ = std::chrono::steady_clock::now();
 };
 
+/// Measures the processor time of this process, and of the programs that it has run to their end.
+class ProcessorClock {
+ public:
+  Duration passed() const { return now() - begin_; }
+
+ private:
+  static Duration now();
+
+  Duration begin_ = now();
+};
+
+/// How the true time relates to an estimate.
+enum class Estimate : std::uint8_t { about, at_least, at_most };
+
+/// How far a whole command has come.
+struct Completion {
+  double share = 0;
+  std::optional<Duration> left = {};  ///< It is empty while nothing shows how long the rest takes.
+  Estimate estimate = Estimate::about;
+};
+
 /// Hears how far the work has come. Calls never overlap.
 class Listener {
  public:
@@ -37,6 +62,9 @@ class Listener {
 
   /// `line` replaces the line before it. An empty one says that this step of the work has ended.
   virtual void progress(const std::string& /*line*/) {}
+
+  /// The next lines of progress belong to a command that has come so far. It is empty when the work is over.
+  virtual void completed(const std::optional<Completion>& /*completion*/) {}
 
   /// A line that stays, and that must not wait for the result.
   virtual void notice(const std::string& /*line*/) {}
@@ -56,6 +84,9 @@ class ProgressLine {
   /// Tells `text`, unless the line changed a moment ago. `done` is the share of the work that is done since
   /// construction. If it is not 0, the line also says how long the rest will take.
   void say(const std::string& text, double done = 0);
+
+  /// Whether `say` would tell a text now.
+  bool is_due() const;
 
   /// For a text that may stand for long.
   void say_now(const std::string& text) {
@@ -82,21 +113,79 @@ class TimeLimit : public Watch {
   Stopwatch stopwatch_;
 };
 
-/// Watches the runs of a scenario: tells their progress, and ends them at a time limit.
-class Progress final : public TimeLimit {
+/// The runs that a command expects to make. They come in parts, such as scenarios, whose runs may differ in
+/// cost. A part that has made no run is taken to cost what the others do.
+class WorkPlan {
  public:
-  /// `limit`: how long all runs together may take. `runs`: how many there are. `what`: what the runs try, if
-  /// that is not clear.
-  Progress(Listener& listener, std::optional<Duration> limit, std::uint32_t runs,
-           const std::string& what = "");
+  /// Each part begins with a plan of one run.
+  explicit WorkPlan(Listener& listener, std::size_t parts = 1, Estimate estimate = Estimate::about)
+      : listener_(listener), parts_(parts), estimate_(estimate) {}
+  ~WorkPlan() { listener_.completed({}); }
+  WorkPlan(const WorkPlan&) = delete;
+  WorkPlan& operator=(const WorkPlan&) = delete;
 
-  void progress(const engine::Progress& progress) override;
-  void done(std::uint32_t runs) override;
+  /// The part will have so many runs in all.
+  void expect(std::size_t part, std::uint64_t runs) { parts_.at(part).expected = runs; }
+
+  /// The part makes no further run.
+  void finish(std::size_t part) { expect(part, 0); }
+
+  void set_estimate(Estimate estimate) { estimate_ = estimate; }
+
+  Completion completion() const;
 
  private:
-  ProgressLine line_;
+  friend class Progress;
+
+  struct Part {
+    std::uint64_t expected = 1;
+    double done = 0;  // A part's only run also counts while it is under way.
+    Duration spent = 0;
+  };
+
+  Listener& listener_;
+  std::vector<Part> parts_;
+  Estimate estimate_;
+};
+
+/// Watches some runs of one part of a plan: tells their progress, and ends them at a time limit.
+class Progress final : public TimeLimit {
+ public:
+  /// The part gets `runs` further runs, even if the plan has fewer. `what` says what the runs try, if that is
+  /// not clear. All of them together may take as long as `limit`.
+  Progress(WorkPlan& plan, std::size_t part, std::uint64_t runs, std::string what = "",
+           std::optional<Duration> limit = {});
+
+  void progress(const engine::Progress& progress) override;
+  void done(std::uint32_t runs) override { count(runs); }
+
+  /// So many of these runs are done.
+  void count(std::uint64_t runs);
+
+  void set_what(std::string what) { what_ = std::move(what); }
+
+ private:
+  void tell(const std::string& state);
+
+  WorkPlan& plan_;
+  WorkPlan::Part& part_;
+  WorkPlan::Part before_;
+  std::uint64_t done_ = 0;
   std::string what_;
-  std::uint32_t runs_;
+  ProgressLine line_;
+  Stopwatch stopwatch_;
+};
+
+/// Tells the progress of a batch that follows so many `earlier` runs.
+class LaterBatch final : public Forwarding<Watch> {
+ public:
+  LaterBatch(Progress& all, std::uint64_t earlier) : Forwarding(all), all_(all), earlier_(earlier) {}
+
+  void done(std::uint32_t runs) override { all_.count(earlier_ + runs); }
+
+ private:
+  Progress& all_;
+  std::uint64_t earlier_;
 };
 
 }  // namespace hearsay::runner

@@ -17,12 +17,13 @@ namespace {
 class Repeater {
  public:
   Repeater(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,
-           Watch& watch, const Enough& enough)
+           Watch& watch, const Enough& enough, std::uint32_t step)
       : scenario_(scenario),
         jobs_(std::min(jobs, repeat)),
         run_(run),
         watch_(watch),
         enough_(enough),
+        step_(step),
         wanted_(repeat),
         limit_(repeat) {}
 
@@ -48,7 +49,9 @@ class Repeater {
   std::optional<std::uint32_t> take() {
     std::unique_lock lock(mutex_);
     const std::uint32_t most_ahead = kMostAheadAThread * jobs_;
-    progressed_.wait(lock, [&] { return next_ >= limit_ || next_ < ended_.taken() + most_ahead; });
+    progressed_.wait(lock, [&] {
+      return next_ >= limit_ || (next_ < ended_.taken() + most_ahead && (step_ == 0 || next_ < next_look_));
+    });
     if (next_ > 0 && watch_.interrupted()) lower_limit(next_);
     if (next_ >= limit_) return std::nullopt;
     return next_++;
@@ -58,7 +61,11 @@ class Repeater {
     scenario::Scenario scenario = scenario_;
     scenario::set_seed(scenario, scenario.seed + index);
     // A run that no longer counts is cut short.
-    Share share([this, index] { return index >= limit_ || watch_.interrupted(); });
+    Share share([this, index] { return index >= limit_ || watch_.interrupted(); }, nullptr,
+                [this, index](const engine::Progress& progress) {
+                  const std::lock_guard lock(mutex_);
+                  if (index == ended_.taken()) watch_.progress(progress);
+                });
     engine::Observer& observer = jobs_ == 1 ? static_cast<engine::Observer&>(watch_) : share;
     try {
       return {run_(scenario, observer), nullptr};
@@ -91,7 +98,7 @@ class Repeater {
 
   void look(std::uint32_t runs) {
     if (!enough_ || !merged_ || runs < next_look_) return;
-    next_look_ = runs + std::max<std::uint32_t>(1, runs / 20);
+    next_look_ = runs + std::max<std::uint32_t>({1, step_, runs / 20});
     merged_->sequential = true;
     if (merged_->interrupted || !enough_(*merged_)) return;
     wanted_ = runs;
@@ -105,6 +112,7 @@ class Repeater {
   const Run& run_;
   Watch& watch_;
   const Enough& enough_;
+  const std::uint32_t step_;
 
   std::mutex mutex_;  // of all that follows
   std::condition_variable progressed_;
@@ -120,8 +128,8 @@ class Repeater {
 }  // namespace
 
 Runs run_all(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,
-             Watch& watch, const Enough& enough) {
-  return Repeater(scenario, repeat, jobs, run, watch, enough).all();
+             Watch& watch, const Enough& enough, std::uint32_t step) {
+  return Repeater(scenario, repeat, jobs, run, watch, enough, enough ? step : 0).all();
 }
 
 }  // namespace hearsay::runner

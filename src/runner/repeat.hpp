@@ -17,7 +17,7 @@ namespace hearsay::runner {
 using Run = std::function<measure::Outcome(const scenario::Scenario& scenario, engine::Observer& observer)>;
 
 /// Watches over all runs of a scenario. With one job, each run reports to it as to any observer. With several
-/// jobs, runs only call `interrupted`, from their threads.
+/// jobs, runs only call `interrupted`, from their threads, and the oldest run also reports its progress.
 class Watch : public engine::Observer {
  public:
   /// Reports how many runs are done. Calls never overlap.
@@ -55,10 +55,11 @@ using Enough = std::function<bool(const measure::Outcome& merged)>;
 /// Programs are an exception: after an interruption, all their runs that have begun count.
 ///
 /// With `enough`, `repeat` is the greatest number of runs. Runs after those that were enough do not count,
-/// and the outcome is marked as sequential.
+/// and the outcome is marked as sequential. With a `step`, no run starts in vain: the first run goes alone,
+/// and `enough` is asked before each further batch of at least so many runs.
 ///
 /// Memory holds the merged outcome, and the outcomes of at most kMostAheadAThread runs for each thread.
 Runs run_all(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,
-             Watch& watch, const Enough& enough = {});
+             Watch& watch, const Enough& enough = {}, std::uint32_t step = 0);
 
 }  // namespace hearsay::runner

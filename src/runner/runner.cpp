@@ -8,10 +8,11 @@
 
 namespace hearsay::runner {
 
-const measure::Outcome* outcome_unless_refused(const Runs& run) {
+const measure::Outcome* outcome_unless_refused(const Runs& run, std::string* refusal) {
   try {
     if (run.thrown) std::rethrow_exception(run.thrown);
-  } catch (const CannotRun&) {
+  } catch (const CannotRun& error) {
+    if (refusal != nullptr) *refusal = error.what();
     return nullptr;
   } catch (const Interrupted&) {
     return nullptr;
@@ -30,13 +31,19 @@ Run noting_facts(Run run, const scenario::Scenario& scenario, std::uint32_t aske
 }
 
 std::optional<measure::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
-                                           std::uint32_t runs, Listener& listener, const std::string& what) {
-  Progress progress(listener, std::nullopt, runs, what);
-  Runs all = runner.run({.scenario = scenario, .runs = runs}, progress);
+                                           std::uint32_t runs, Watch& watch) {
+  Runs all = runner.run({.scenario = scenario, .runs = runs}, watch);
   if (runner.interrupted()) return {};
   if (all.thrown) std::rethrow_exception(all.thrown);
   if (!all.outcome || all.outcome->interrupted) return {};
   return std::move(all.outcome);
+}
+
+std::optional<measure::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
+                                           std::uint32_t runs, Listener& listener) {
+  WorkPlan plan(listener);
+  Progress progress(plan, 0, runs);
+  return run_merged(runner, scenario, runs, progress);
 }
 
 measure::Outcome run_once(Runner& runner, const scenario::Scenario& scenario, measure::EventSink* events) {

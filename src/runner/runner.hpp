@@ -25,6 +25,7 @@ struct Job {
   std::uint32_t runs = 1;
   Enough enough = {};           ///< if given, runs are added until they are enough
   std::uint32_t most_runs = 0;  ///< with `enough`: the greatest number of runs
+  std::uint32_t step = 0;       ///< with `enough`: see run_all
   bool with_events = false;     ///< an observer will ask for events, which needs more memory
 
   /// Adds something to each run, such as a trace. It gets the function that runs the scenario in its world.
@@ -71,18 +72,21 @@ class Runner {
 };
 
 /// The outcome of a whole run. Null if the run was interrupted, or threw CannotRun. Throws all other
-/// exceptions of the run.
-const measure::Outcome* outcome_unless_refused(const Runs& run);
+/// exceptions of the run. `refusal` gets the text of a CannotRun, unless it is null.
+const measure::Outcome* outcome_unless_refused(const Runs& run, std::string* refusal = nullptr);
 
 /// Wraps `run` to note the facts of each run for the expectations. The user asked for the first `asked` runs
 /// of `scenario`; the others were added.
 Run noting_facts(Run run, const scenario::Scenario& scenario, std::uint32_t asked);
 
 /// Runs a scenario `runs` times, and merges the runs. Throws what a run threw. Returns nothing if
-/// interrupted. The progress line names `what`.
+/// interrupted.
 std::optional<measure::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
-                                           std::uint32_t runs, Listener& listener = nobody(),
-                                           const std::string& what = "");
+                                           std::uint32_t runs, Watch& watch);
+
+/// The same for runs that are the whole work, as far as the listener knows.
+std::optional<measure::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
+                                           std::uint32_t runs, Listener& listener = nobody());
 
 /// Runs a scenario once, and tells `events` all that happens, unless it is null. Throws what the run threw.
 /// After an interruption, the outcome is marked so, and may be empty.

@@ -17,6 +17,7 @@
 #include "scenario/declared/nodes.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
+#include "scenario/values_reader.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -182,9 +183,10 @@ std::optional<Container> read_container(Fields& nodes, std::vector<Problem>& pro
   fields.read(keys.recognized, container.recognized);
   fields.read(keys.cluster, container.cluster);
   container.build = read_build(fields, problems);
-  read_entries(fields, keys.env, literal_text(), [&](const std::string& name, const std::string& value) {
-    container.environment.push_back(name + '=' + value);
-  });
+  read_entries(fields, keys.env, {"a string, a number, true or false", text_of_value},
+               [&](const std::string& name, const std::string& value) {
+                 container.environment.push_back(name + '=' + value);
+               });
   read_entries(fields, keys.depends_on, choice({"started", "healthy", "completed"}),
                [&](const std::string& name, const std::string& value) {
                  container.dependencies[name] = value == "started"   ? Dependency::started

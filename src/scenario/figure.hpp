@@ -52,7 +52,7 @@ struct Figure {
   std::string_view in_row = {};    ///< in a row of `try`: what took the time, or one of what is counted
   std::string_view each = {};      ///< what a time is measured after: "kill"
   std::string_view none = {};      ///< why a run may not show it
-  std::string_view censored = {};  ///< why all of its times may be broken off
+  std::string_view censored = {};  ///< why the measurement of a time may be broken off
   std::string_view per = {};       ///< the figure that has the time in which a count was taken
   Duration (*precision)(const Scenario& scenario) = nullptr;  ///< by how much a time may be too long
 

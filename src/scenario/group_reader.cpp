@@ -21,19 +21,24 @@
 namespace hearsay::scenario {
 namespace {
 
-/// The variables that `fields` set, each as NAME=value.
+/// The variables that `fields` set, each as NAME=value. A number or a boolean becomes a text in the tree, so
+/// all that is saved or compared has what the node gets.
 void read_environment(Fields& fields, std::vector<std::string>& environment) {
-  const Member* member = fields.take(declared<NodesKeys>().env);
+  const DeclaredKey& key = declared<NodesKeys>().env;
+  Member* const member = fields.take(key);
   if (member == nullptr) return;
-  const Table* table = member->node.as<Table>();
+  auto* const table = std::get_if<Table>(&member->node.value);
   const auto is_right = [](const Member& variable) {
-    return variable.node.as<Text>() != nullptr && !variable.key.empty() &&
-           variable.key.find('=') == std::string::npos;
+    return (variable.node.as<Text>() != nullptr || text_of_value(variable.node).value) &&
+           !variable.key.empty() && variable.key.find('=') == std::string::npos;
   };
   if (table == nullptr || !std::ranges::all_of(table->members, is_right))
-    return fields.refuse(*member, "must be a table of strings, such as { LEVEL = \"debug\" }");
-  for (const Member& variable : table->members)
+    return fields.refuse(*member, "must be " + key.allowed({}).text);
+  for (Member& variable : table->members) {
+    if (variable.node.as<Text>() == nullptr)
+      variable.node.value = Text{text_of_value(variable.node).value.value(), variable.node.where};
     environment.push_back(variable.key + "=" + variable.node.as<Text>()->text);
+  }
 }
 
 bool is_false(const Member& member) { return member.node.as<bool>() != nullptr && !*member.node.as<bool>(); }
@@ -56,6 +61,7 @@ Table laid_over(Table nodes, Table group) {
             ? entries.erase(entry.key)
             : entries.put(std::move(entry));
     } else if (!is_false(member) || member.key == "member") {
+      if (member.key == "env" && own != nullptr) std::erase_if(own->members, is_false);
       nodes.put(std::move(member));
     }
   }

@@ -1,6 +1,6 @@
 #pragma once
 
-// How a run of `try` or of the minimizer may save work. Only `programs::prepare` sets these.
+// How a run may save work. Only `programs::prepare` sets these.
 
 #include <cstdint>
 #include <optional>
@@ -67,6 +67,9 @@ struct Haste {
   /// only comes later, and it neither warns of what nodes still lack, nor counts that.
   bool ends_once_settled = false;
   bool waits_for_news = false;  ///< but it waits on for any finding that no full ending has had
+
+  /// The run does not wait for new writes after its last read, if its workload has shown that they arrive.
+  bool trusts_workload = false;
 
   /// The run ends at the failure `wanted`. If that is empty, it ends at any that is neither known nor seen.
   bool ends_at_failure = false;

@@ -299,6 +299,23 @@ std::vector<std::string_view> words_in_braces(std::string_view text, bool is_com
   return words;
 }
 
+std::optional<PortAfterList> port_after_list(std::string_view text, bool is_command) {
+  for (std::size_t at = text.find('{'); at != kNowhere; at = text.find('{', at + 1)) {
+    const std::optional<Braces> list = braces_at(text, at, is_command);
+    if (!list || !is_list(list->word) || list->end + 1 >= text.size() || text[list->end] != ':') continue;
+    const std::optional<Braces> placeholder = braces_at(text, list->end + 1, is_command);
+    const std::size_t end = placeholder
+                                ? placeholder->end
+                                : std::min(text.find_first_not_of(kOfNumbers, list->end + 1), text.size());
+    if (end == list->end + 1) continue;
+    return PortAfterList{
+        .written = std::string(text.substr(at, end - at)),
+        .meant = fmt::format("{}{}{}}}", text.substr(at, list->end - 1 - at), list->text ? "" : ":{address}",
+                             text.substr(list->end, end - list->end))};
+  }
+  return {};
+}
+
 bool has_target(const Ask& ask, const Values& values) {
   std::string texts = ask.text + ' ' + ask.body;
   for (const auto& [name, value] : ask.headers) texts += ' ' + value;

@@ -72,6 +72,13 @@ const std::vector<std::string_view>& placeholders_of_servers();
 /// The words that stand in braces in a text, as a placeholder would: "port" of {port}, "peers" of {peers:…}.
 std::vector<std::string_view> words_in_braces(std::string_view text, bool is_command);
 
+/// A list that a port follows, such as {peers}:7946. Only the last node of the list gets that port.
+struct PortAfterList {
+  std::string written;
+  std::string meant;  ///< This form gives each node the port.
+};
+std::optional<PortAfterList> port_after_list(std::string_view text, bool is_command);
+
 /// Whether a request names a second node.
 bool has_target(const Ask& ask, const Values& values);
 

@@ -94,15 +94,6 @@ std::string why_no_name(const std::string& name) {
              : "";
 }
 
-Reading<std::string> text_of_value(const Node& node) {
-  const Text* text = node.as<Text>();
-  if (node.as<Array>() != nullptr || node.as<Table>() != nullptr || node.as<Date>() != nullptr)
-    return {{}, mismatch("a string, a number, true or false", node)};
-  if (text != nullptr && text->text.find('\0') != std::string::npos)
-    return {{}, "cannot have the character U+0000"};
-  return {text != nullptr ? text->text : describe(node)};
-}
-
 /// The first choice.
 Reading<std::string> text_of_knob(const Node& node) {
   constexpr std::size_t kMostChoices = 100;
@@ -167,6 +158,15 @@ void check_unused(const PlaceholderCheck& check, Values& values, Fields& nodes, 
 }
 
 }  // namespace
+
+Reading<std::string> text_of_value(const Node& node) {
+  const Text* text = node.as<Text>();
+  if (node.as<Array>() != nullptr || node.as<Table>() != nullptr || node.as<Date>() != nullptr)
+    return {{}, mismatch("a string, a number, true or false", node)};
+  if (text != nullptr && text->text.find('\0') != std::string::npos)
+    return {{}, "cannot have the character U+0000"};
+  return {text != nullptr ? text->text : describe(node)};
+}
 
 Values valid_values(const Fields& nodes) {
   Values values;

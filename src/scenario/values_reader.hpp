@@ -9,6 +9,9 @@
 
 namespace hearsay::scenario {
 
+/// Reads a string, a number or a boolean as the text that a node gets.
+Reading<std::string> text_of_value(const Node& node);
+
 /// Reads [nodes.values].
 Values read_values(Fields& nodes, std::vector<Problem>& problems);
 

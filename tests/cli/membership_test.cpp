@@ -50,7 +50,7 @@ TEST_F(Membership, APartitionCausesNoFalseDeathAndHeals) {
                             expect("merge <= 2s") + expect("merge > 0s") + expect("false_deaths == 0")));
   EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
   EXPECT_THAT(ended.out, AllOf(HasSubstr("false positives false_deaths == 0 it is 0"),
-                               HasSubstr("polling adds up to 1s"), Not(HasSubstr("Commit"))));
+                               HasSubstr("up to 1s too long"), Not(HasSubstr("Commit"))));
 }
 
 TEST_F(Membership, ANodeThatNoPacketReachesIsNotReachable) {

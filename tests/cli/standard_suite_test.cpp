@@ -42,7 +42,8 @@ class StandardJob : public ::testing::Test {
 };
 
 TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
-  EXPECT_THAT(init().out, AllOf(HasSubstr("created 17 scenarios"), HasSubstr("the baseline takes about"),
+  EXPECT_THAT(init().out, AllOf(HasSubstr("created 17 scenarios"),
+                                ContainsRegex("The baseline takes about .* of processor time"),
                                 Not(HasSubstr("Polling")), HasSubstr("left out: it needs at least 4 members"),
                                 HasSubstr(" check suite --baseline suite/baseline.json --update\n")));
   EXPECT_THAT(file("suite/loss.toml"),

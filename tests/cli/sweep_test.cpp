@@ -305,7 +305,7 @@ TEST_F(Sweep, ADryRunMakesNoStore) {
 
 TEST_F(Sweep, ATerminalSeesHowFarItIs) {
   const Ended ended = sweep({"--loss", "0,10%"}, kThirty, {.terminal = true});
-  EXPECT_THAT(ended.out, HasSubstr("\r\x1b[K0 of 2 rows done"));
+  EXPECT_THAT(ended.out, HasSubstr("0%  0 of 2 rows: 0 of "));
 }
 
 TEST(ProgressLine, SaysHowLongTheRestTakesInTwoUnits) {

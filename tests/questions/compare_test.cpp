@@ -6,6 +6,7 @@
 
 #include "runner/load.hpp"
 #include "runner/local.hpp"
+#include "tests/questions/scripted_runner.hpp"
 
 namespace hearsay::questions {
 namespace {
@@ -42,6 +43,26 @@ TEST(AddedRuns, AreTheRunsThatRepeatWouldMake) {
   runner::LocalRunner local(1);
   EXPECT_EQ(last_row_of({"0", "80%"}).learned_digest,
             runner::run_merged(local, rows_with_losses({"80%"}).front().scenario, 24).value().learned_digest);
+}
+
+TEST(RowsOfAComparison, HaveEquallyManyRunsAfterAnInterruption) {
+  ScriptedRunner runner([](const scenario::Scenario& each) { return outcome_with(each); });
+  runner.interrupt_after = 8;
+  for (const runner::Runs& row : run_equally_often(runner, rows_with_losses({"0", "10%", "20%"}), 50))
+    EXPECT_EQ(row.outcome.value().runs, 2U);
+}
+
+TEST(RowsOfAComparison, GetAllTheirRunsBeforeARowThatCannotRun) {
+  std::vector<Variant> rows = rows_with_losses({"0", "10%", "20%"});
+  rows[1].scenario.name = "broken";
+  ScriptedRunner runner([](const scenario::Scenario& each) {
+    if (each.name == "broken") throw CannotRun("no");
+    return outcome_with(each);
+  });
+  const std::vector<runner::Runs> all = run_equally_often(runner, rows, 5);
+  EXPECT_EQ(all[0].outcome.value().runs, 5U);
+  EXPECT_TRUE(all[1].thrown);
+  EXPECT_FALSE(all[2].outcome);
 }
 
 TEST(AddedRuns, AreSharedAmongManyRows) {

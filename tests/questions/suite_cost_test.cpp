@@ -20,7 +20,9 @@ TEST(CostOfASuite, CountsItsRuns_AndNamesPollsThatAreMostOfTheWork) {
           work_of_nodes + kMinute / each.programs.server.value().members.value().every);
       return run;
     });
-    const SuiteCost cost = cost_of(runner, {polled, polled}, runner::nobody());
+    SuiteCostMeter meter(runner);
+    meter.measure(polled);
+    const SuiteCost cost = meter.cost_of(2);
     EXPECT_EQ(cost.baseline.count, 400U);
     EXPECT_EQ(cost.check.count, 12U);
     EXPECT_EQ(cost.costly_polls.contains("members"), work_of_nodes == 10);

@@ -103,9 +103,11 @@ TEST(Judge, SaysWhatWasSeenAndHowMuchMoreItTakes) {
   EXPECT_EQ(judge_one("commit_rate >= 99%", outcome_of(299, 0)).why, "299 of 299 versions committed: 100%");
   EXPECT_EQ(judge_one("commit_rate >= 99%", outcome_of(16, 4)).why, "16 of 20 versions committed: 80%");
   EXPECT_EQ(judge_one("commit_latency.p99 <= 8s", outcome_of(100, 0)).why,
-            "it is 1s; 100 of 100 versions committed within 8s: 100%; needs about 2 more runs: --repeat 3");
+            "it is 1s; 100 of 100 versions committed within 8s: 100%; needs about 2 more runs: --repeat 3. "
+            "To judge the measured value, add --set run.bounds=measured");
   EXPECT_EQ(judge_one("commit_rate >= 99%", outcome_of(99, 1)).why,
-            "99 of 100 versions committed: 99%; too close to 99% to tell");
+            "99 of 100 versions committed: 99%; too close to 99% to tell. To judge the measured value, add "
+            "--set run.bounds=measured");
   Outcome outcome = outcome_of(0, 20);
   outcome.versions.front().learnings = 0;
   EXPECT_EQ(judge_one("commit_rate >= 99%", outcome).why,

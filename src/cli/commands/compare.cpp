@@ -80,7 +80,7 @@ std::uint32_t runs_for(runner::Runner& runner, const scenario::Scenario& scenari
                        bool quiet) {
   constexpr std::uint64_t kMessages = 20'000'000;
   constexpr std::uint64_t kMostOfARow = 1'000;
-  const auto once = runner::run_merged(runner, scenario, 1, progress_line(quiet), "a first run");
+  const auto once = runner::run_merged(runner, scenario, 1, progress_line(quiet));
   if (!once) return 1;
   const std::uint64_t messages = std::max<std::uint64_t>(once->messages.sent, 1);
   return static_cast<std::uint32_t>(std::clamp<std::uint64_t>(kMessages / (messages * rows), 1, kMostOfARow));
@@ -103,19 +103,8 @@ std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std
   const std::uint32_t runs =
       options.repeat ? *options.repeat
                      : runs_for(local, variants[reference].scenario, variants.size(), options.quiet);
-  std::vector<runner::Runs> all(variants.size());
-  for (std::size_t i = 0; i < all.size() && !runner::interrupted(); ++i) {
-    try {
-      const runner::Stopwatch stopwatch;
-      all[i].outcome = runner::run_merged(local, variants[i].scenario, runs, listener,
-                                          fmt::format("row {} of {}", i + 1, all.size()));
-      all[i].spent = stopwatch.passed();
-    } catch (...) {
-      all[i].thrown = std::current_exception();
-      break;
-    }
-  }
-  return all;
+  runner::check_that_it_fits(variants.front().scenario, runs);
+  return questions::run_equally_often(local, variants, runs, listener);
 }
 
 int measure_rows(std::vector<Variant> variants, std::size_t reference, const CompareOptions& options) {
@@ -153,7 +142,8 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
       exit_code = thrown.exit_code;
     }
   }
-  if (runner::interrupted()) exit_code = kInterrupted;
+  comparison.is_interrupted = runner::interrupted();
+  if (comparison.is_interrupted) exit_code = kInterrupted;
 
   return worse(exit_code,
                show_comparison(std::move(comparison), reference_row, options.rows, stopwatch.passed()));

@@ -126,20 +126,24 @@ store::Plan plan_of(const SweepOptions& options, const std::string& program,
 class SweepWatch final : public runner::RowWatch {
  public:
   SweepWatch(runner::Listener& listener, std::size_t rows, std::size_t missing, std::uint32_t repeat)
-      : line_(listener), rows_(rows), there_(rows - missing), runs_(static_cast<double>(missing) * repeat) {
-    done(0, 0);
-  }
+      : rows_(rows),
+        there_(rows - missing),
+        plan_(listener),
+        progress_(plan_, 0, std::uint64_t{repeat} * missing, rows_done(0)) {}
 
  private:
   bool interrupted() override { return false; }
   void done(std::uint64_t runs, std::size_t rows) override {
-    line_.say(fmt::format("{} of {} rows done", there_ + rows, rows_), static_cast<double>(runs) / runs_);
+    progress_.set_what(rows_done(rows));
+    progress_.count(runs);
   }
 
-  runner::ProgressLine line_;
+  std::string rows_done(std::size_t rows) const { return fmt::format("{} of {} rows", there_ + rows, rows_); }
+
   std::size_t rows_;
   std::size_t there_;  // finished before it began
-  double runs_;        // to do
+  runner::WorkPlan plan_;
+  runner::Progress progress_;
 };
 
 /// The signatures of earlier releases may spell out a secret. They only serve to find an entry of [[known]],

@@ -6,11 +6,13 @@
 #include <algorithm>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/old_options.hpp"
 #include "cli/print.hpp"
+#include "scenario/placeholders.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -63,7 +65,38 @@ std::string notice_on_world(const scenario::Scenario& scenario) {
           : "To run a program in real time and not in virtual time, add --set nodes.time=real");
 }
 
+std::string notice_on_list(std::string_view text, bool is_command) {
+  const std::optional<scenario::PortAfterList> trap = scenario::port_after_list(text, is_command);
+  return trap ? fmt::format(
+                    "{} gives only the last node of the list a port. To give each one a port, write {}",
+                    trap->written, trap->meant)
+              : "";
+}
+
+/// Looks at each text within a node of the tree.
+void add_notices_on_lists(const scenario::Node& node, std::string_view key, std::vector<std::string>& all) {
+  if (const auto* text = node.as<scenario::Text>())
+    all.push_back(notice_on_list(text->text, key == "command" || key == "run"));
+  if (const auto* array = node.as<scenario::Array>())
+    for (const scenario::Node& each : *array) add_notices_on_lists(each, key, all);
+  if (const auto* table = node.as<scenario::Table>())
+    for (const scenario::Member& each : table->members) add_notices_on_lists(each.node, each.key, all);
+}
+
+std::vector<std::string> notices_on_lists(const scenario::Scenario& scenario) {
+  std::vector<std::string> all;
+  if (const scenario::Member* nodes = scenario.written->find("nodes");
+      nodes != nullptr && scenario.programs.server)
+    add_notices_on_lists(nodes->node, nodes->key, all);
+  return all;
+}
+
 }  // namespace
+
+void tell_notices_on_command(const std::string& command) {
+  if (const std::string notice = notice_on_list(command, true); !notice.empty())
+    complain(fmt::format("notice: {}\n", printable(notice)));
+}
 
 void tell_notices(const scenario::Scenario& scenario) {
   static std::set<std::string> told;
@@ -73,6 +106,7 @@ void tell_notices(const scenario::Scenario& scenario) {
   };
   tell_old_keys(scenario);
   tell_once(notice_on_world(scenario));
+  std::ranges::for_each(notices_on_lists(scenario), tell_once);
   for (const scenario::Fault& fault : scenario.faults) tell_once(notice_on_pairs(fault));
 }
 

@@ -8,4 +8,7 @@ namespace hearsay::cli {
 /// comes once in a command.
 void tell_notices(const scenario::Scenario& scenario);
 
+/// The same for the command of a server that has no description yet.
+void tell_notices_on_command(const std::string& command);
+
 }  // namespace hearsay::cli

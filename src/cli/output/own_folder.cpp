@@ -43,6 +43,12 @@ bool is_there(const std::string& path) {
   return std::filesystem::exists(std::filesystem::symlink_status(path, error));
 }
 
+/// An artifact of a CI job may lack hidden files. All files are then moved aside, and none is deleted.
+bool is_own_folder(const std::string& path) {
+  return is_there(path + "/" + kListOfFiles) ||
+         (is_there(path + "/messages.jsonl") && is_there(path + "/result.json"));
+}
+
 void remove_own_files(const std::filesystem::path& folder) {
   std::error_code error;
   std::ifstream list(folder / kListOfFiles);
@@ -168,16 +174,18 @@ void move_aside(const std::filesystem::path& folder, const std::string& name, co
 
 }  // namespace
 
+bool lies_in_own_folder(const std::string& file) {
+  std::error_code error;
+  return is_own_folder(std::filesystem::absolute(file, error).parent_path());
+}
+
 std::string why_no_own_folder(const std::string& path) {
   std::error_code error;
   std::filesystem::path nearest = std::filesystem::absolute(path, error);
   while (!is_there(nearest) && nearest.has_relative_path()) nearest = nearest.parent_path();
   if (!std::filesystem::is_directory(nearest, error)) return fmt::format("{} is no folder", nearest.string());
   if (access(nearest.c_str(), W_OK) != 0) return fmt::format("{} cannot be written", nearest.string());
-  // An artifact of a CI job may lack hidden files. All files are then moved aside, and none is deleted.
-  const bool is_ours = is_there(path + "/" + kListOfFiles) ||
-                       (is_there(path + "/messages.jsonl") && is_there(path + "/result.json"));
-  if (is_there(path) && !std::filesystem::is_empty(path, error) && !is_ours)
+  if (is_there(path) && !std::filesystem::is_empty(path, error) && !is_own_folder(path))
     return "it has files that Hearsay did not write; name a new or an empty folder";
   return "";
 }

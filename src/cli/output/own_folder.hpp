@@ -9,6 +9,9 @@
 
 namespace hearsay::cli {
 
+/// Whether Hearsay has written the folder of this file. Such a scenario is a saved run.
+bool lies_in_own_folder(const std::string& file);
+
 /// Why there can be no such folder at `path`; empty: there can. Changes nothing.
 std::string why_no_own_folder(const std::string& path);
 

@@ -12,11 +12,14 @@
 #include "base/units.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/annotate.hpp"
+#include "cli/output/own_folder.hpp"
 #include "cli/output/recorded.hpp"
 #include "cli/output/spreading.hpp"
 #include "cli/print.hpp"
+#include "cli/runs/added_runs.hpp"
 #include "cli/runs/suite_evidence.hpp"
 #include "programs/checks/judge.hpp"
+#include "programs/purpose.hpp"
 #include "results/report/layout.hpp"
 #include "results/report/notes_text.hpp"
 #include "results/report/report.hpp"
@@ -33,13 +36,6 @@
 
 namespace hearsay::cli {
 namespace {
-
-/// How many messages a command may send in all while it adds runs: 10 to 40 s of one processor. The limit is
-/// on work, not on time, so that every machine gives the same result.
-constexpr std::uint64_t kMostMessagesOfAll = 100'000'000;
-constexpr std::uint32_t kMostRunsOfOne = 1'000'000;
-constexpr std::uint32_t kMostRunsOfAuto = 10'000;    // --repeat auto has no limit on messages
-constexpr Duration kTimeOfAddedRuns = 30 * kSecond;  // scenario time, for each live scenario
 
 std::string command_to_repeat(const scenario::Scenario& scenario, const RunOptions& options) {
   Overrides alone = options.overrides;
@@ -72,7 +68,8 @@ class Suite {
  public:
   Suite(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options)
       : scenarios_(scenarios), options_(options) {
-    for (const scenario::Scenario& scenario : scenarios) rates_ += verdict::count_rates(scenario);
+    for (const scenario::Scenario& scenario : scenarios)
+      plan_.expect(index_of(scenario), options.repeat_of(scenario).value_or(1));
     all_.several = scenarios.size() > 1;
   }
 
@@ -104,6 +101,18 @@ class Suite {
   }
 
  private:
+  std::size_t index_of(const scenario::Scenario& scenario) const {
+    return static_cast<std::size_t>(&scenario - scenarios_.data());
+  }
+
+  /// The only run of built-in nodes may end long before its deadline.
+  runner::Estimate first_estimate(const scenario::Scenario& scenario) const {
+    if (added_.may_add(scenario)) return runner::Estimate::at_least;
+    const bool is_only_run = !all_.several && options_.repeat_of(scenario).value_or(1) == 1;
+    return is_only_run && scenario.programs.command.empty() ? runner::Estimate::at_most
+                                                            : runner::Estimate::about;
+  }
+
   void tell_end(const report::Conclusion& conclusion) const {
     const report::TextStyle style = options_.outputs.style();
     std::string text = '\n' + evidence_.next_steps();
@@ -129,10 +138,15 @@ class Suite {
     if (&scenario != &scenarios_.front() && !options_.quiet) options_.outputs.say("\n");
     options_.outputs.say_line(options_in_force(scenario, options_));
     const runner::Stopwatch stopwatch;
-    std::optional<runner::Progress> progress(std::in_place, progress_line(options_.quiet), options_.timeout,
-                                             options_.repeat_of(scenario).value_or(1));
+    const runner::ProcessorClock processor;
+    plan_.set_estimate(first_estimate(scenario));
+    std::optional<runner::Progress> progress(std::in_place, plan_, index_of(scenario),
+                                             options_.repeat_of(scenario).value_or(1),
+                                             all_.several ? scenario.name : "", options_.timeout);
     runner::Runs merged = measure_all(scenario, *progress);
     progress.reset();
+    plan_.finish(index_of(scenario));
+    const Duration computed = processor.passed();
     if (merged.outcome) {
       all_.results.push_back(
           {scenario, *std::move(merged.outcome), {}, command_to_repeat(scenario, options_)});
@@ -141,6 +155,8 @@ class Suite {
           found && scenario.programs.server && !checks::mistakes_in(*found).empty())
         all_.results.back().program = programs_in_words(scenario);
       judge_and_print(all_.results.back());
+      if (const std::string cost = cost_of_decision(all_.results.back(), computed); !cost.empty())
+        progress_line().notice(cost);
       evidence_.add(all_.results.size() - 1, all_.results.back());
     }
     if (merged.thrown) std::rethrow_exception(merged.thrown);
@@ -172,39 +188,22 @@ class Suite {
 
   /// The runs of one scenario, merged.
   runner::Runs measure_all(const scenario::Scenario& scenario, runner::Watch& watch) {
-    runner::Job job = {.scenario = scenario,
+    const bool is_exact = lies_in_own_folder(scenario.file) || scenario::is_regression_test(scenario);
+    runner::Job job = {.scenario = programs::prepare(scenario, {.trusts_workload = !is_exact}),
                        .runs = options_.repeat_of(scenario).value_or(1),
                        .with_events = options_.outputs.has_trace() || options_.check_determinism,
                        .wrap = [&](const runner::Run& world) { return with_extras(world, scenario); }};
-    const bool is_cheap = runner::world_named(scenario.world).deterministic && !options_.check_determinism;
-    if (!options_.repeat_of(scenario) && (is_cheap || options_.until_sure) &&
-        verdict::count_rates(scenario) > 0) {
-      job.most_runs = options_.old.max_runs.value_or(options_.until_sure ? kMostRunsOfAuto : kMostRunsOfOne);
-      job.enough = [&](const measure::Outcome& merged) {
-        return (!options_.until_sure && merged.messages.sent >= kMostMessagesOfAll / scenarios_.size()) ||
-               verdict::rates_decided(scenario, merged, rates_);
-      };
-    }
-    const bool adds_live_runs = !job.enough && !options_.repeat_of(scenario) && scenario.world == "live" &&
-                                verdict::count_rates(scenario) > 0;
-    if (adds_live_runs) {
-      job.most_runs = options_.old.max_runs.value_or(kMostRunsOfAuto);
-      job.enough = [&](measure::Outcome merged) {
-        merged.sequential = merged.runs > 1;
-        const auto runs = static_cast<std::uint64_t>(
-            1 + kTimeOfAddedRuns / std::max<Duration>(merged.duration / merged.runs, 100 * kMillisecond));
-        return !verdict::more_runs_may_decide(scenario, merged, rates_, runs);
-      };
-    }
+    added_.allow(index_of(scenario), job, plan_);
     spreading_.clear();
     runner::Runs merged = runner_.run(job, watch);
-    if (adds_live_runs && merged.outcome) merged.outcome->sequential = merged.outcome->runs > 1;
+    if (merged.outcome) added_.settle(scenario, *merged.outcome);
     trace_.reset();
     return merged;
   }
 
   void judge_and_print(report::Result& result) {
-    result.judgement = verdict::judge(result.scenario, result.outcome, std::max<std::size_t>(rates_, 1));
+    result.judgement =
+        verdict::judge(result.scenario, result.outcome, std::max<std::size_t>(added_.rates(), 1));
     if (result.outcome.runs == 1) result.spread = median_spread(result.outcome, spreading_);
     const report::TextStyle style = options_.outputs.style();
     if (!options_.quiet) options_.outputs.say(report::to_text(result, style));
@@ -227,7 +226,8 @@ class Suite {
   runner::LocalRunner runner_{options_.outputs.has_trace() ? 1 : options_.jobs,
                               progress_line(options_.quiet)};
   File trace_{nullptr, &std::fclose};  // of the current scenario
-  std::size_t rates_ = 0;              // expectations on rates in all scenarios
+  AddedRuns added_{scenarios_, options_};
+  runner::WorkPlan plan_{progress_line(options_.quiet), scenarios_.size()};
   report::Results all_;
   std::vector<std::string> to_repeat_;
   SuiteEvidence evidence_{scenarios_, options_};

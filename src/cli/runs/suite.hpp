@@ -18,8 +18,8 @@ namespace hearsay::cli {
 /// The options of `hearsay run`.
 struct RunOptions : SuiteOptions {
   Overrides overrides;
-  std::optional<std::uint32_t> repeat;  ///< nothing: in `sim`, runs are added until each rate is sure
-  bool until_sure = false;              ///< --repeat auto: runs are added in real time too
+  std::optional<std::uint32_t> repeat;  ///< nothing: runs are added as added_runs.hpp says
+  bool until_sure = false;              ///< --repeat auto: runs are added without a budget
   OldOptions old;
   std::uint32_t jobs = runner::processors();
   bool check_determinism = false;

@@ -12,6 +12,7 @@
 #include "cli/input/examples.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/load.hpp"
+#include "cli/input/notices.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/program_file.hpp"
 #include "runner/load.hpp"
@@ -75,11 +76,13 @@ std::optional<questions::Subject> described_subject(const std::string& command,
   const ProgramInCommand written = program_in(command);
   if (names_a_description(written.program)) {
     questions::Subject subject = subject_of_file(written.program, settings);
+    tell_notices(subject.file);
     const std::string_view arguments = trimmed(written.after);
     subject.command =
         fmt::format("{}{}{}{}", written.before, subject.command, arguments.empty() ? "" : " ", arguments);
     return subject;
   }
+  tell_notices_on_command(command);
   std::optional<std::string> text = text_of_known_server(command);
   if (!text && is_plain_node(command)) text = plain_description(command);
   if (!text) return {};

@@ -55,6 +55,9 @@ std::string overview_of(const questions::StandardSuite& suite) {
     has_failures |= test.row.why_not.empty() && !test.failures.empty();
   }
   std::string text = table.text("  ", columns_of(1)) + '\n';
+  for (const questions::StandardTest& test : suite.tests)
+    if (!test.error.empty())
+      text += fmt::format("{} could not run: {}\n\n", file_of_test(test.row), printable(test.error, "\n"));
   if (suite.detection)
     text += fmt::format("The durations fit the measured failure detection time, {}.\n",
                         rounded_duration(*suite.detection));
@@ -67,12 +70,20 @@ std::string overview_of(const questions::StandardSuite& suite) {
   return text;
 }
 
+std::string time_of(const questions::SuiteCost::Runs& runs) {
+  return runner::in_words(static_cast<double>(runs.time) / kSecond);
+}
+
+std::string early_estimate(const questions::SuiteCost& cost) {
+  return fmt::format(
+      "a first estimate, from one scenario: the baseline will take about {} of processor time, and a check "
+      "{}",
+      time_of(cost.baseline), time_of(cost.check));
+}
+
 std::string sentences_on_cost(const questions::SuiteCost& cost) {
-  const auto time_of = [](const questions::SuiteCost::Runs& runs) {
-    return runner::in_words(static_cast<double>(runs.time) / kSecond);
-  };
   std::string text = fmt::format(
-      "On one processor, the baseline takes about {} ({} runs), and a check of an unchanged build {} ({} "
+      "The baseline takes about {} of processor time ({} runs), and a check of an unchanged build {} ({} "
       "runs).",
       time_of(cost.baseline), cost.baseline.count, time_of(cost.check), cost.check.count);
   std::vector<std::string> polls;
@@ -159,11 +170,14 @@ void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::u
   files.make_folder(folder);
 
   runner::LocalRunner runner(1);
-  const questions::StandardSuite suite = questions::standard_suite(runner, subject_, seed, progress_line());
-  std::vector<scenario::Scenario> scenarios;
-  for (const questions::StandardTest& test : suite.tests)
-    if (test.row.why_not.empty()) scenarios.push_back(questions::scenario_of(test.row, subject_));
-  const questions::SuiteCost cost = questions::cost_of(runner, scenarios, progress_line());
+  questions::SuiteCostMeter meter(runner);
+  const auto measure_cost = [&](const questions::Test& test, std::size_t tests) {
+    meter.measure(questions::scenario_of(test, subject_));
+    if (meter.measured() == 1 && !runner::interrupted())
+      progress_line().notice(early_estimate(meter.cost_of(tests)));
+  };
+  const questions::StandardSuite suite =
+      questions::standard_suite(runner, subject_, seed, progress_line(), measure_cost);
   if (runner::interrupted()) throw runner::Interrupted();
   std::uint64_t written = 0;
   for (const questions::StandardTest& test : suite.tests) {
@@ -175,7 +189,7 @@ void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::u
   if (written > 0) files.keep();
   print(overview_of(suite));
   if (written == 0) throw CannotRun("no scenario applies to this program, so nothing was written");
-  print(sentences_on_cost(cost));
+  print(sentences_on_cost(meter.cost_of(written)));
   print(
       fmt::format("created {0} in {1}. Measure the baseline, and commit the folder:\n  {2} --update\nThen "
                   "check each change:\n  {2}\n",

@@ -37,7 +37,17 @@ TryPrinter::TryPrinter(const TryOptions& options, const questions::Subject& subj
       subject_(subject),
       record_(record),
       part_(record.parts[options.shards.shard.value_or(Shard{}).number]) {
-  heartbeat_.show_bar();
+  heartbeat_.completed(runner::Completion());
+}
+
+void TryPrinter::advanced(double share) {
+  constexpr double kLeastToTell = 0.03;
+  share_done_ = std::clamp(share, share_done_, 1.0);
+  runner::Completion completion = {.share = share_done_};
+  if (share_done_ >= kLeastToTell)
+    completion.left =
+        static_cast<Duration>(static_cast<double>(stopwatch_.passed()) * (1 - share_done_) / share_done_);
+  heartbeat_.completed(completion);
 }
 
 report::Tried TryPrinter::result() const {

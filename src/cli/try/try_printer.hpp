@@ -34,7 +34,7 @@ class TryPrinter final : public questions::TryListener {
   void examined(const questions::Counterexample& failure, record::Example& example) override;
 
  private:
-  void advanced(double share) override { heartbeat_.advance(share); }
+  void advanced(double share) override;
   void shrinks(double share) override { heartbeat_.advance_aside(share); }
   void found(const record::Item& bug, const questions::Test& row, record::Example& example) override;
   void recorded(bool has_news) override;
@@ -61,6 +61,7 @@ class TryPrinter final : public questions::TryListener {
   std::size_t saved_signatures_ = 0;
   std::map<std::tuple<std::string, std::string, record::Line::End>, int> printed_;
   runner::Stopwatch stopwatch_;
+  double share_done_ = 0;
   Heartbeat& heartbeat_ = heartbeat();
   measure::Effort effort_of_reports_;
   Recorded played_;

@@ -168,7 +168,7 @@ Kind membership() {
                  .in_row = "failure detected",
                  .each = "kill",
                  .none = "no node was killed",
-                 .censored = "each killed node restarted before all had marked it as dead"}),
+                 .censored = "the node restarted before all had marked it as dead"}),
            wait({.name = kMerge,
                  .meaning = "the longest time from the end of a partition or a restart until all live nodes "
                             "mark each other as alive",
@@ -208,7 +208,7 @@ Kind membership() {
                  .in_row = "node joined",
                  .each = "join",
                  .none = "no node joined late",
-                 .censored = "each new node went down before all knew it",
+                 .censored = "the new node went down before all knew it",
                  .includes_start = true}),
            {.name = kUnnoticedPause,
             .meaning = "the longest time from the start of a pause until a node marks the paused one as "

@@ -9,11 +9,13 @@
 
 #include "base/errors.hpp"
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/history/dead_seeds.hpp"
 #include "programs/host/errors.hpp"
 #include "programs/servers/names.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::programs {
 
@@ -22,6 +24,7 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
                            const std::function<bool()>& is_right)
     : has_damage_(std::ranges::count(scenario.faults, scenario::Effect::damages, &scenario::Fault::effect) >
                   0),
+      scenario_(scenario),
       programs_(scenario.programs),
       server_(programs_.server.value()),
       cluster_(cluster),
@@ -141,15 +144,25 @@ std::string ServerClient::outside() const {
                            listed(shown, "and"));
 }
 
+/// Returns a line with the command of a node, with its placeholders filled in. An image has its own command.
+std::string ServerClient::command_of(NodeId node) const {
+  constexpr std::size_t kMostShown = 1'000;
+  if (cluster_.server(node).container) return "";
+  const std::string command =
+      scenario::without_secrets(cluster_.start_of(node).command, scenario::secrets_of(scenario_));
+  return fmt::format("\nThe command of node {} was: {}", node,
+                     printable(command.substr(0, kMostShown)) + (command.size() > kMostShown ? "…" : ""));
+}
+
 void ServerClient::refuse_start(const history::NodeChange& crash) const {
   const bool is_missing = crash.ending && crash.ending->could_not_start();
   const std::string what = cluster_.server(crash.node).container
                                ? "a program that the container runs is missing, or cannot be executed: "
                                : "\"command\" in [nodes] cannot be started: ";
-  throw CannotRun(fmt::format("{}node {} {} before {}{}{}", is_missing ? what : "", crash.node,
+  throw CannotRun(fmt::format("{}node {} {} before {}{}{}{}", is_missing ? what : "", crash.node,
                               crash.ending ? crash.ending->words : "",
                               crash.was_up ? "the cluster had formed" : "it was ready", outside(),
-                              cluster_.log(crash.node).tail()));
+                              cluster_.log(crash.node).tail(), command_of(crash.node)));
 }
 
 namespace {
@@ -187,8 +200,8 @@ std::string ServerClient::why_not_formed() const {
   const std::string within = format_duration(programs_.start_within) + outside();
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (startup_.is_awaited(node) && history_.lives().of(node).has_joined)  // others may wait for it
-      return fmt::format("node {} was not ready within {}: {}{}", node, within, startup_.why_not_ready(node),
-                         startup_.lines_of(node));
+      return fmt::format("node {} was not ready within {}: {}{}{}", node, within,
+                         startup_.why_not_ready(node), startup_.lines_of(node), command_of(node));
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (const std::optional<NodeId> other = cluster_.awaited_identity(node);
         other && startup_.is_awaited(node))
@@ -199,7 +212,8 @@ std::string ServerClient::why_not_formed() const {
     return fmt::format("\"setup\" in [nodes] did not end within {}{}", within,
                        cluster_.log(cluster_.first()).tail());
   if (members_ && !members_->has_formed())
-    return fmt::format("the cluster did not form within {}: {}", within, members_->why_apart());
+    return fmt::format("the cluster did not form within {}: {}{}", within, members_->why_apart(),
+                       command_of(cluster_.nodes() - 1));
   return versions_.value().watcher().why_nothing("a version");
 }
 

@@ -76,8 +76,10 @@ class ServerClient final : public workload::Client {
   Slot lost_at_first() const;
   bool shows_own_writes() const;
   std::string outside() const;
+  std::string command_of(NodeId node) const;
 
   bool has_damage_;  // Some fault damages datagrams.
+  const scenario::Scenario& scenario_;
   const scenario::Programs& programs_;
   const scenario::Server& server_;
   Cluster& cluster_;

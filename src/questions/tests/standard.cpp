@@ -52,16 +52,24 @@ void drop_only_packets(Test& row) {
 class SuiteFitter {
  public:
   SuiteFitter(runner::Runner& runner, const Subject& subject, runner::Listener& listener)
-      : runner_(runner), subject_(subject), line_(listener), confirmer_(runner, subject, listener, false) {}
+      : runner_(runner),
+        subject_(subject),
+        plan_(listener, kParts),
+        confirmer_(runner, subject, listener, false) {}
 
   /// An empty name stands for all tests.
-  StandardSuite fit(std::uint64_t seed, std::string_view only = "") && {
+  StandardSuite fit(std::uint64_t seed, std::string_view only, const TakeFitted& take) && {
+    std::vector<Test> rows = standard_tests(subject_, seed);
+    const auto applies = [](const Test& row) { return row.why_not.empty(); };
+    auto tests = static_cast<std::size_t>(only.empty() ? std::ranges::count_if(rows, applies) : 1);
+    plan_.expect(kMeasuring, (subject_.server() ? 2 : 1) + (subject_.has_members() ? kRunsOfDetection : 0));
+    plan_.expect(kTrying, tests);
+
     Test calm = test_among(fixed_tests(subject_, seed), kCalm);
     calm.test.deadline = 4 * kUsualDeadline;
-    const measure::Outcome undisturbed = runner::run_once(runner_, scenario_of(calm, subject_));
+    const measure::Outcome undisturbed = run_measuring("running without faults", scenario_of(calm, subject_));
     const Duration deadline = deadline_for(undisturbed);
     if (subject_.server() && !undisturbed.lag && !subject_.file.run.age) measure_timers(calm);
-    std::vector<Test> rows = standard_tests(subject_, seed);
     for (Test& row : rows) {
       row.test.expectations.clear();  // `check` compares the traffic itself.
       row.test.rest.table_at("clients").erase("watch");
@@ -69,6 +77,7 @@ class SuiteFitter {
       if (suite_.oldest) row.test.set_text("run", "age", "0s.." + format_duration(*suite_.oldest));
       if (row.name == kDeadMachine && subject_.has_members()) measure_detection(row);
     }
+    plan_.finish(kMeasuring);
     if (!only.empty()) rows = {test_among(rows, only)};
     for (Test& row : rows) {
       if (subject_.server()) fit_to_server(row);
@@ -76,25 +85,40 @@ class SuiteFitter {
       row.test.set("run", "first_runs", kFirstRunsOfSuite).is_timed = true;
       if (row.test.nodes == 1) row.why_not = "it needs at least 2 nodes";
       StandardTest& test = suite_.tests.emplace_back(StandardTest{std::move(row)});
-      if (test.row.why_not.empty()) try_out(test);
+      if (!test.row.why_not.empty()) continue;
+      runner::Progress progress(plan_, kTrying, 1, "trying " + test.row.name);
+      try_out(test);
+      if (!test.row.why_not.empty())
+        --tests;
+      else if (take)
+        take(test.row, tests);
+      progress.done(1);
     }
     return std::move(suite_);
   }
 
  private:
+  enum Part : std::uint8_t { kMeasuring, kTrying, kParts };
+  static constexpr int kRunsOfDetection = 5;
+
+  measure::Outcome run_measuring(const std::string& what, const scenario::Scenario& scenario) {
+    runner::Progress progress(plan_, kMeasuring, 1, what);
+    measure::Outcome outcome = runner::run_once(runner_, scenario);
+    progress.done(1);
+    return outcome;
+  }
+
   std::optional<Confirmed> run(const Test& row) {
     if (runner_.interrupted()) return {};
-    line_.say_now("trying " + row.name);
     return confirmer_.test(row, Purpose::fixed_test);
   }
 
   void measure_timers(Test calm) {
-    line_.say_now("watching the timers");
     calm.test.versions = std::min<std::uint64_t>(calm.test.versions, 1);
     calm.test.length = kTimeToSeeTimers;
     scenario::Scenario idle = scenario_of(calm, subject_);
     idle.programs.keeps_journal = true;
-    const measure::Outcome run = runner::run_once(runner_, idle);
+    const measure::Outcome run = run_measuring("watching the timers", idle);
     if (run.programs && run.programs->journal)
       suite_.oldest = period_of_timers(run.programs->journal->messages);
   }
@@ -102,8 +126,10 @@ class SuiteFitter {
   /// Takes the median of a few runs.
   void measure_detection(Test row) {
     std::vector<Duration> times;
-    for (int turn = 0; turn < 5; ++turn, ++row.test.seed) {
+    for (int turn = 0; turn < kRunsOfDetection; ++turn, ++row.test.seed) {
+      runner::Progress progress(plan_, kMeasuring, 1, "timing the failure detection");
       const std::optional<Confirmed> made = run(row);
+      progress.done(1);
       const std::optional<Duration> time = made ? made->result.longest(checks::kDetection) : std::nullopt;
       if (!time || *time == 0) break;
       times.push_back(*time);
@@ -126,6 +152,7 @@ class SuiteFitter {
     const std::optional<Confirmed> made = run(row);
     if (!made) {
       row.why_not = "its cluster could not run";
+      test.error = confirmer_.last_refusal();
       return;
     }
     const TestResult& result = made->result;
@@ -141,7 +168,7 @@ class SuiteFitter {
 
   runner::Runner& runner_;
   const Subject& subject_;
-  runner::ProgressLine line_;
+  runner::WorkPlan plan_;
   Confirmer confirmer_;
   StandardSuite suite_;
 };
@@ -149,16 +176,17 @@ class SuiteFitter {
 }  // namespace
 
 StandardSuite standard_suite(runner::Runner& runner, const Subject& subject, std::uint64_t seed,
-                             runner::Listener& listener) {
-  return SuiteFitter(runner, subject, listener).fit(seed);
+                             runner::Listener& listener, const TakeFitted& take) {
+  return SuiteFitter(runner, subject, listener).fit(seed, "", take);
 }
 
 Test standard_test(runner::Runner& runner, const Subject& subject, std::uint64_t seed, std::string_view name,
                    runner::Listener& listener) {
-  Test test = SuiteFitter(runner, subject, listener).fit(seed, name).tests.front().row;
-  if (!test.why_not.empty() && !runner.interrupted())
-    throw InputError("the test " + quote(name) + " does not apply: " + test.why_not);
-  return test;
+  const StandardTest test = SuiteFitter(runner, subject, listener).fit(seed, name, {}).tests.front();
+  if (!test.row.why_not.empty() && !runner.interrupted())
+    throw InputError("the test " + quote(name) + " does not apply: " + test.row.why_not +
+                     (test.error.empty() ? "" : ": " + test.error));
+  return test.row;
 }
 
 }  // namespace hearsay::questions

@@ -43,26 +43,30 @@ std::map<std::string, Duration> costly_polls(runner::Runner& runner, scenario::S
 
 }  // namespace
 
-SuiteCost cost_of(runner::Runner& runner, const std::vector<scenario::Scenario>& suite,
-                  runner::Listener& listener) {
-  SuiteCost cost;
-  runner::ProgressLine line(listener);
-  for (scenario::Scenario scenario : suite) {
-    line.say_now("timing " + scenario.name);
-    watch_traffic(scenario);
-    if (std::optional<DurationModel>& age = scenario.run.age)
-      age->low = age->high = (age->low + age->high) / 2;
-    const runner::Stopwatch stopwatch;
-    const measure::Outcome run = runner::run_once(runner, scenario);
-    if (run.interrupted || !run.programs) break;
-    const auto add = [time = stopwatch.passed()](SuiteCost::Runs& runs, std::uint32_t count) {
+void SuiteCostMeter::measure(scenario::Scenario scenario) {
+  watch_traffic(scenario);
+  if (std::optional<DurationModel>& age = scenario.run.age) age->low = age->high = (age->low + age->high) / 2;
+  const runner::ProcessorClock clock;
+  const measure::Outcome run = runner::run_once(runner_, scenario);
+  if (run.interrupted || !run.programs) return;
+  samples_.push_back({.time = clock.passed(),
+                      .work = run.programs->work,
+                      .first_runs = scenario.run.first_runs.value_or(regression::kFirstRuns),
+                      .is_in_real_time = run.lag.has_value()});
+  if (samples_.size() == 1) costly_polls_ = costly_polls(runner_, scenario, run.programs->work);
+}
+
+SuiteCost SuiteCostMeter::cost_of(std::size_t scenarios) const {
+  SuiteCost cost = {.costly_polls = costly_polls_};
+  for (std::size_t i = 0; i < scenarios && !samples_.empty(); ++i) {
+    const Sample& sample = samples_[i % samples_.size()];
+    const auto add = [&sample](SuiteCost::Runs& runs, std::uint32_t count) {
       runs.count += count;
-      runs.time += time * count;
+      runs.time += sample.time * count;
     };
-    if (cost.check.count == 0) cost.costly_polls = costly_polls(runner, scenario, run.programs->work);
-    add(cost.check, scenario.run.first_runs.value_or(regression::kFirstRuns));
-    add(cost.baseline,
-        run.lag ? regression::kFirstRuns : regression::affordable_runs(run.programs->work * suite.size()));
+    add(cost.check, sample.first_runs);
+    add(cost.baseline, sample.is_in_real_time ? regression::kFirstRuns
+                                              : regression::affordable_runs(sample.work * scenarios));
   }
   return cost;
 }

@@ -13,7 +13,7 @@ namespace hearsay::questions {
 struct SuiteCost {
   struct Runs {
     std::uint64_t count = 0;
-    Duration time = 0;  ///< On one processor.
+    Duration time = 0;  ///< The processor time of Hearsay and the nodes.
   };
 
   Runs baseline = {};
@@ -22,8 +22,29 @@ struct SuiteCost {
       {};  ///< The periods of the requests, if those are most of the work.
 };
 
-/// Runs each scenario once, and the first one again with less polling.
-SuiteCost cost_of(runner::Runner& runner, const std::vector<scenario::Scenario>& suite,
-                  runner::Listener& listener);
+class SuiteCostMeter {
+ public:
+  explicit SuiteCostMeter(runner::Runner& runner) : runner_(runner) {}
+
+  /// Runs a scenario once. It runs the first one again, with less polling.
+  void measure(scenario::Scenario scenario);
+
+  std::size_t measured() const { return samples_.size(); }
+
+  /// Returns the cost of a suite with so many scenarios. Those that are not measured count as average ones.
+  SuiteCost cost_of(std::size_t scenarios) const;
+
+ private:
+  struct Sample {
+    Duration time;
+    std::uint64_t work;
+    std::uint32_t first_runs;
+    bool is_in_real_time;
+  };
+
+  runner::Runner& runner_;
+  std::vector<Sample> samples_;
+  std::map<std::string, Duration> costly_polls_;
+};
 
 }  // namespace hearsay::questions

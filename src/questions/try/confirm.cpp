@@ -89,7 +89,8 @@ std::optional<TestResult> Confirmer::run(const Test& row, const RunRequest& requ
   if (follow_up) job.scenario = programs::prepare(std::move(job.scenario), *follow_up);
   Memory::Loan loan(memory_);
   const runner::Runs made = runner_.run(job, loan);
-  const measure::Outcome* const outcome = runner::outcome_unless_refused(made);
+  last_refusal_.clear();
+  const measure::Outcome* const outcome = runner::outcome_unless_refused(made, &last_refusal_);
   return outcome == nullptr ? std::nullopt : std::optional(TestResult(row, subject_, *outcome));
 }
 

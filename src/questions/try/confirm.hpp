@@ -65,6 +65,9 @@ class Confirmer {
   /// Does both.
   std::optional<Confirmed> test(const Test& row, Purpose purpose);
 
+  /// Why the last run could not start. It is empty if that run did start.
+  const std::string& last_refusal() const { return last_refusal_; }
+
   // ---- The lessons.
 
   Memory& memory() { return memory_; }
@@ -101,6 +104,7 @@ class Confirmer {
   runner::Listener& listener_;
   bool keeps_going_;
 
+  std::string last_refusal_;
   Memory memory_;
   std::set<std::pair<std::string, bool>> seen_;  // Each has a signature, and whether it is new.
   std::set<std::string> true_hangs_;  // The hangs with these signatures have outlasted the full bound.

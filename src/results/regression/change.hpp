@@ -111,6 +111,7 @@ struct Change {
   std::size_t runs_before = 0;  ///< The runs that `before` comes from.
   std::size_t runs_now = 0;
   const scenario::Figure* figure = nullptr;  ///< The figure that it is, that it bounds, or that counts it.
+  bool is_of_program = false;
 
   bool is_worse() const { return status == Status::worse; }
   bool is_undecided() const { return status == Status::undecided; }

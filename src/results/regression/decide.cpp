@@ -228,6 +228,7 @@ std::vector<Change> compare(const Samples& before, const NewRuns& now, const Ter
                             ? Range{seen[i].evidence, seen[i].evidence}
                             : Range{best[i].evidence, worst[i].evidence};
     all.push_back(change_of(seen[i], range, terms, now.outcome.seed));
+    all.back().is_of_program = nodes != Nodes::built_in;
   }
   return all;
 }

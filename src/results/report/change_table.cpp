@@ -66,7 +66,9 @@ std::string status_cell(const ChangeRow& row) {
   switch (change.status) {
     case Status::worse:
       return word_for_worse(change) +
-             (row.undecided.empty() ? "" : fmt::format("; maybe in {} more", row.undecided.size()));
+             (row.undecided.empty()
+                  ? ""
+                  : fmt::format("; undecided in {}", shown_count(row.undecided.size(), "more scenario")));
     case Status::undecided:
       return change.reason == Reason::new_failure
                  ? "new, but undecided"
@@ -87,7 +89,7 @@ std::string status_cell(const ChangeRow& row) {
 
 std::string scenario_cell(const ChangeRow& row, bool is_brief) {
   std::string text = row.check->result.scenario.name;
-  if (is_brief && !row.others.empty()) return fmt::format("{} +{}", text, row.others.size());
+  if (is_brief && !row.others.empty()) return fmt::format("{} and {} more", text, row.others.size());
   for (const Check* other : row.others) text += ", " + other->result.scenario.name;
   return text;
 }
@@ -95,7 +97,7 @@ std::string scenario_cell(const ChangeRow& row, bool is_brief) {
 std::string metric_cell(const ChangeRow& row, bool has_key) {
   if (is_signature(*row.change)) return row.change->subject;
   return plain_name(*row.change, has_key) +
-         (row.more_traffic == 0 ? "" : fmt::format(", {} alike", row.more_traffic));
+         (row.more_traffic == 0 ? "" : " and " + shown_count(row.more_traffic, "similar metric"));
 }
 
 /// One cause moves all metrics of traffic. Unless they fail the check, the one that has moved most stands for

@@ -130,7 +130,8 @@ std::string shown_value(const Change& change, double value) {
   if (change.kind == MetricKind::count || change.kind == MetricKind::messages) return rounded_number(value);
   if (change.kind != MetricKind::latency && change.kind != MetricKind::time) return rounded_share(value);
   if (value < static_cast<double>(kNever)) return rounded_duration(static_cast<Duration>(value));
-  return change.kind == MetricKind::latency ? "lost" : "never";
+  if (change.kind != MetricKind::latency) return "never";
+  return change.is_of_program ? "late or lost" : "lost";
 }
 
 std::string size_of(const Change& change) {

@@ -54,6 +54,7 @@ struct Comparison {
   std::string advice = {};  ///< What would decide the rows that may be worse. It is empty if none may.
   bool has_gate = false;
   double visible_share = 0;  ///< See regression::visible_share.
+  bool is_interrupted = false;
 };
 
 Conclusion conclude(const Comparison& comparison);

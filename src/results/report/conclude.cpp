@@ -53,7 +53,7 @@ void add_reach_of_pass(double visible_share, Conclusion& conclusion) {
   if (conclusion.verdict == Verdict::pass && visible_share > 0)
     conclusion.notes.push_back(
         {Level::not_checked,
-         fmt::format("a pass can miss a change that makes under {}% of the runs clearly worse",
+         fmt::format("these runs can miss a regression that shows in fewer than {}% of them",
                      std::ceil(100 * visible_share))});
 }
 
@@ -126,8 +126,10 @@ Conclusion conclude(const Comparison& comparison) {
   Notes whole = {{comparison.has_gate ? Level::inconclusive : Level::not_checked, comparison.advice},
                  {Level::warning, note_on_lag(comparison)},
                  {Level::warning, unchecked.text()}};
+  if (comparison.is_interrupted)
+    whole.push_back({Level::inconclusive, "interrupted, so the rows have fewer runs than planned"});
   Conclusion conclusion = all.finish(comparison.missing, counts_in_words(comparison), std::move(whole));
-  if (!comparison.advice.empty() && conclusion.verdict == Verdict::pass)
+  if ((!comparison.advice.empty() || comparison.is_interrupted) && conclusion.verdict == Verdict::pass)
     conclusion.verdict = Verdict::inconclusive;
   if (!comparison.has_gate) conclusion.verdict.reset();
   add_reach_of_pass(comparison.visible_share, conclusion);

@@ -36,7 +36,7 @@ std::string share_cell(std::optional<double> share) { return share ? rounded_sha
 std::string latency_cell(const measure::Summary& summary, double share) {
   if (summary.latencies.empty()) return "-";
   const std::optional<Duration> found = latency(summary, share);
-  return found ? rounded_duration(*found) : "lost";
+  return found ? rounded_duration(*found) : falls_on_late_write(summary, share) ? "late" : "lost";
 }
 
 std::string committed_cell(std::uint64_t committed, std::uint64_t versions, std::uint64_t never_entered) {

@@ -11,13 +11,12 @@
 #include "measure/commit_latencies.hpp"
 #include "measure/outcome.hpp"
 #include "results/verdict/intervals.hpp"
+#include "results/verdict/rates.hpp"
 
 namespace hearsay::report {
 
-/// The confidence of the interval that is shown around a commit rate.
-inline constexpr double kConfidence = 0.95;
-
 using measure::kLatencyFigures;
+using verdict::kConfidence;
 
 /// The share of eligible messages that a fault hit. Nothing if none was eligible.
 std::optional<double> hit_rate(const measure::Evidence& fault);
@@ -31,7 +30,8 @@ std::string_view to_string(measure::Unit unit);
 /// A share as a cell of a table: "-" where there is none.
 std::string share_cell(std::optional<double> share);
 
-/// A quantile as a cell of a table: "lost" where it falls on a lost version, "-" where none has settled.
+/// A quantile as a cell of a table: "late" or "lost" where it falls on a version that has not committed, "-"
+/// where none has settled.
 std::string latency_cell(const measure::Summary& summary, double share);
 
 /// "19/20", and how many never entered the cluster, if any did not.

@@ -33,13 +33,13 @@ Json versions_object(const Outcome& outcome, const Summary& summary) {
           {"foreign", outcome.foreign.size()}};
 }
 
-Json commit_rate_object(const Outcome& outcome) {
-  const verdict::CommitRate rate(outcome);
-  const verdict::Interval interval = rate.interval();
-  return {{"value", or_null(rate.value())},
-          {"low", interval.low},
-          {"high", interval.high},
-          {"confidence", kConfidence}};
+Json commit_rate_object(const Result& result) {
+  const verdict::ShownInterval interval =
+      verdict::interval_of_commit_rate(result.scenario, result.outcome, result.judgement);
+  return {{"value", or_null(verdict::CommitRate(result.outcome).value())},
+          {"low", interval.limits.low},
+          {"high", interval.limits.high},
+          {"confidence", interval.confidence}};
 }
 
 Json commit_latency_object(const Summary& summary) {
@@ -186,7 +186,7 @@ Json result_object(const Result& result) {
           {"unit", to_string(outcome.unit)},
           {"interval", outcome.sequential ? "sequence" : "exact"},
           {"versions", versions_object(outcome, summary)},
-          {"commit_rate", commit_rate_object(outcome)},
+          {"commit_rate", commit_rate_object(result)},
           {"commit_latency_ms", commit_latency_object(summary)},
           {"coverage", summary.latencies.empty() ? Json() : Json(summary.coverage)},
           {"messages", messages_object(outcome.messages, summary)},

@@ -25,11 +25,6 @@ namespace {
 using measure::Outcome;
 using measure::Summary;
 
-/// Whether every node got the version, but after its deadline.
-bool is_late(const measure::VersionRecord& version) {
-  return version.end == measure::End::lost && version.required > 0 && version.holding == version.required;
-}
-
 /// How many acknowledged writes no check has judged, for example since a fault excuses their loss.
 std::uint64_t unchecked_writes(const Outcome& outcome, const Summary& summary) {
   const auto refused = outcome.programs ? outcome.programs->tally_of(checks::kRefused) : std::nullopt;
@@ -46,11 +41,12 @@ std::string versions(const Outcome& outcome, const Summary& summary) {
                          : fmt::format("{} published: {} committed, {} lost", summary.published,
                                        summary.committed, summary.lost);
   std::vector<std::string> notes;
-  const auto read_late = std::ranges::count_if(outcome.versions, [&](const measure::VersionRecord& version) {
-    return outcome.programs && is_late(version) && version.earliest != kNever;
-  });
-  if (const auto late = std::ranges::count_if(outcome.versions, is_late) - read_late; late > 0)
-    notes.push_back(fmt::format("{} too late", late));
+  std::uint64_t late = 0;
+  std::uint64_t read_late = 0;
+  for (const measure::VersionRecord& version : outcome.versions)
+    if (measure::is_late(version, outcome))
+      ++(outcome.programs && version.earliest != kNever ? read_late : late);
+  if (late > 0) notes.push_back(fmt::format("{} too late", late));
   if (read_late > 0)
     notes.push_back(fmt::format("{} on all nodes, but read only after the deadline", read_late));
   if (summary.never_entered > 0) notes.push_back(fmt::format("{} reached no node", summary.never_entered));
@@ -72,23 +68,25 @@ std::string versions(const Outcome& outcome, const Summary& summary) {
 
 constexpr std::string_view kNothingSettled = "no version was committed or lost yet";
 
-std::string commit_rate(const Outcome& outcome) {
-  const verdict::CommitRate rate(outcome);
-  if (!rate.value()) return std::string(kNothingSettled);
+std::string commit_rate(const Result& result) {
+  const Outcome& outcome = result.outcome;
+  const std::optional<double> rate = verdict::CommitRate(outcome).value();
+  if (!rate) return std::string(kNothingSettled);
+  if (result.scenario.run.judges_measured) return rounded_share(*rate) + ", as measured";
   if (outcome.unit == measure::Unit::run && outcome.runs == 1)
-    return rounded_share(*rate.value()) + " in this run; only more runs (--repeat) show the true rate";
-  const verdict::Interval interval = rate.interval();
-  return fmt::format("{} (95% confidence interval: {}..{})", rounded_share(*rate.value()),
-                     rounded_share(interval.low), rounded_share(interval.high));
+    return rounded_share(*rate) + " in this run; only more runs (--repeat) show the true rate";
+  const auto [limits, confidence, is_one_sided] =
+      verdict::interval_of_commit_rate(result.scenario, outcome, result.judgement);
+  return fmt::format("{} ({}{} confidence interval: {}..{})", rounded_share(*rate),
+                     is_one_sided ? "one-sided " : "", rounded_share(confidence), rounded_share(limits.low),
+                     rounded_share(limits.high));
 }
 
 std::string latencies(const Summary& summary) {
   if (summary.latencies.empty()) return std::string(kNothingSettled);
   std::string text;
-  for (const auto& [name, share] : kLatencyFigures) {
-    const std::optional<Duration> found = latency(summary, share);
-    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, found ? rounded_duration(*found) : "lost");
-  }
+  for (const auto& [name, share] : kLatencyFigures)
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, latency_cell(summary, share));
   return text;
 }
 
@@ -172,10 +170,14 @@ std::string as_maelstrom(const measure::Programs& programs, std::uint32_t runs) 
   return text;
 }
 
+std::string error_of_polling(Duration most) {
+  return fmt::format("these may be up to {} too long, since Hearsay polls the nodes", format_duration(most));
+}
+
 std::string precision(const Outcome& outcome) {
   if (!outcome.programs || outcome.programs->precision == 0) return "";
   const Duration rounded_up = (outcome.programs->precision + kMillisecond - 1) / kMillisecond * kMillisecond;
-  return fmt::format("; polling adds up to {}", format_duration(rounded_up));
+  return "; " + error_of_polling(rounded_up);
 }
 
 /// "5.1s..7.5s after 20 kills".
@@ -190,11 +192,12 @@ std::string times(const checks::Figure& figure, const measure::Tally& all,
                                 all.least == all.greatest ? "" : ".." + shown(all.greatest),
                                 shown_count(all.count, figure.each)));
   if (const Duration late = figure.precision == nullptr ? 0 : figure.precision(scenario);
-      all.least != kNever && late > 0)
-    parts.push_back(fmt::format("polling adds up to {}", format_duration(late)));
+      all.count > 0 && all.least != kNever && late > 0)
+    parts.push_back(error_of_polling(late));
   if (all.censored > 0)
-    parts.push_back(fmt::format("{} interrupted, the longest after {}",
-                                shown_count(all.censored, "measurement"), shown(all.greatest_censored)));
+    parts.push_back(fmt::format("not measured after {}, since {} (Hearsay could watch for {}{})",
+                                shown_count(all.censored, figure.each), figure.censored,
+                                all.censored > 1 ? "up to " : "", shown(all.greatest_censored)));
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
@@ -221,7 +224,7 @@ void add_checks(const measure::Programs& programs, const scenario::Scenario& sce
     std::string text = figure->unit == checks::Figure::Unit::time
                            ? times(*figure, *tally, scenario)
                            : fmt::to_string(checks::value_of(*figure, *tally));
-    if (const std::optional<measure::Tally> per = programs.tally_of(figure->per))
+    if (const std::optional<measure::Tally> per = programs.tally_of(figure->per); per && figure->is_traffic)
       text +=
           " in " + rounded_duration(figure->total == checks::Figure::Total::mean ? per->greatest : per->sum);
     if (figure->unit == checks::Figure::Unit::count && programs.figures.size() > 1)
@@ -238,8 +241,8 @@ Table metrics_of(const Result& result, bool has_details) {
   Table table({{"", Align::left}, {"", Align::left}});
   if (result.scenario.publish.versions > 0) {
     table.add({outcome.programs ? "Writes" : "Versions", versions(outcome, summary)});
-    if (has_details || !outcome.programs || summary.lost > 0)
-      table.add({"Commit rate", commit_rate(outcome)});
+    if (has_details || !outcome.programs || summary.lost > 0 || verdict::count_rates(result.scenario) > 0)
+      table.add({"Commit rate", commit_rate(result)});
     table.add({"Commit latency", latencies(summary) + precision(outcome)});
     if (!result.spread.empty()) table.add({"Spread", curve(result.spread)});
     if (has_details || ((summary.lost > 0 || !outcome.programs) && summary.coverage < 1))

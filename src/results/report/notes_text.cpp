@@ -70,7 +70,7 @@ std::string html_of(const Notes& notes) {
 }
 
 std::string brief_of(const Conclusion& conclusion) {
-  constexpr std::array kNouns = {"failure", "inconclusive result", "warning", "gap"};
+  constexpr std::array kNouns = {"failure", "inconclusive result", "warning", "note"};
   std::string text =
       conclusion.verdict ? fmt::format("Verdict: {}. ", verdict::to_string(*conclusion.verdict)) : "";
   Notes notes = conclusion.notes;
@@ -89,7 +89,8 @@ std::string brief_of(const Conclusion& conclusion) {
             std::ranges::count(notes.begin() + 1, notes.end(), static_cast<Note::Level>(level), &Note::level);
         count > 0)
       others.push_back(shown_count(static_cast<std::uint64_t>(count), kNouns.at(level)));
-  return others.empty() ? text : fmt::format("{} Not shown: {}.", text, fmt::join(others, ", "));
+  return others.empty() ? text
+                        : fmt::format("{} The full result has more: {}.", text, fmt::join(others, ", "));
 }
 
 }  // namespace hearsay::report

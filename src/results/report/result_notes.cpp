@@ -6,6 +6,7 @@
 #include "base/check.hpp"
 #include "base/rounded.hpp"
 #include "base/shown.hpp"
+#include "base/text.hpp"
 #include "programs/checks/beliefs.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
@@ -36,7 +37,7 @@ Notes notes_of_expectations(const Result& result) {
   for (std::size_t i = 0; i < result.judgement.expectations.size(); ++i) {
     const verdict::Judged& judged = result.judgement.expectations[i];
     const scenario::Figure* const figure = figure_of(result, i);
-    if (judged.is_waived) skipped.emplace_back(figure != nullptr ? figure->name : judged.that);
+    if (judged.is_waived) skipped.push_back(figure != nullptr ? quote(figure->plain) : judged.that);
     if (judged.verdict == verdict::Verdict::pass) continue;
     const bool fails = judged.verdict == verdict::Verdict::fail;
     std::vector<std::string> metrics =
@@ -54,8 +55,10 @@ Notes notes_of_expectations(const Result& result) {
   }
   if (!skipped.empty())
     all.push_back({.level = Level::not_checked,
-                   .text = fmt::format("skipped {}: {}", shown_count(skipped.size(), "check"),
-                                       fmt::join(skipped, ", ")),
+                   .text = fmt::format(
+                       "{} apply to these runs: {}",
+                       shown_count(skipped.size(), "check") + (skipped.size() == 1 ? " does not" : " do not"),
+                       fmt::join(skipped, ", ")),
                    .gravity = -1,
                    .has_case = true});
   return all;
@@ -107,6 +110,15 @@ void add_clock_wait(const measure::Outcome& outcome, Notes& all) {
                  .gravity = -1});
 }
 
+void add_measured_bounds(const scenario::Scenario& scenario, Notes& all) {
+  const auto is_on_rate = [](const scenario::Expectation& each) { return each.condition.is_rate(); };
+  if (scenario.run.judges_measured && std::ranges::any_of(scenario.expectations, is_on_rate))
+    all.push_back(
+        {Level::not_checked,
+         R"(with run.bounds = "measured", the bounds apply to these runs only. Other seeds may give )"
+         "another verdict"});
+}
+
 }  // namespace
 
 Notes notes_of(const Result& result) {
@@ -121,6 +133,7 @@ Notes notes_of(const Result& result) {
   add_notes_of_programs(result.outcome, all);
   add_false_deaths_without_faults(result, all);
   add_clock_wait(result.outcome, all);
+  add_measured_bounds(result.scenario, all);
   for (const std::string& caveat : verdict::caveats_of(result.scenario, result.outcome))
     all.push_back({Level::warning, caveat});
   if (std::string text = verdict::unchecked(result.scenario).text(); !text.empty())

@@ -156,9 +156,10 @@ std::string frame(const Slide& slide, const Scale& scale) {
   if (scale.longest() > 0) {
     for (const Duration latency : {Duration{0}, scale.longest() / 2, scale.longest()})
       svg += gridline(scale, scale.of_latency(latency), format_duration(latency));
-    svg += text_at(kLeft, kLatencyTop - 26, "start",
-                   fmt::format("commit latency: p50, and p99 dotted{}",
-                               slide.panels.empty() ? ". A line ends where too many versions are lost" : ""));
+    svg +=
+        text_at(kLeft, kLatencyTop - 26, "start",
+                fmt::format("commit latency: p50, and p99 dotted{}",
+                            slide.panels.empty() ? ". A line ends where too many miss their deadline" : ""));
   }
   return svg + ticks_of(slide, scale) + text_at(kLeft, kTop - 26, "start", slide.measures);
 }

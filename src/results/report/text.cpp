@@ -88,11 +88,11 @@ bool is_plain_pass(const Result& result, std::size_t index) {
 std::string expectations(const Result& result, const TextStyle& style) {
   const std::vector<verdict::Judged>& all = result.judgement.expectations;
   std::vector<std::size_t> listed;
-  std::vector<std::string> skipped;
+  std::size_t skipped = 0;
   std::size_t width_of_names = 0;
   for (std::size_t i = 0; i < all.size(); ++i) {
     if (all[i].is_waived && figure_of(result, i) != nullptr && !style.has_details) {
-      skipped.emplace_back(figure_of(result, i)->name);
+      ++skipped;
     } else {
       listed.push_back(i);
       width_of_names = std::max(width_of_names, width(plain_name_of(result, i)));
@@ -115,11 +115,12 @@ std::string expectations(const Result& result, const TextStyle& style) {
                   : "\n       " + wrapped(why, 7, style.width);
     text += '\n';
   }
-  if (skipped.empty()) return text;
-  return text + marked_line(Verdict::pass, "–",
-                            fmt::format("skipped {} (--details says why): {}",
-                                        shown_count(skipped.size(), "check"), fmt::join(skipped, ", ")),
-                            style);
+  if (skipped == 0) return text;
+  return text +
+         marked_line(Verdict::pass, "–",
+                     fmt::format("{} {} not apply; --details lists {}", shown_count(skipped, "more check"),
+                                 skipped == 1 ? "does" : "do", skipped == 1 ? "it" : "them"),
+                     style);
 }
 
 std::string checks_in(const Result& result, const TextStyle& style, bool has_notes) {

@@ -19,29 +19,14 @@ std::string in_time(const Goal& goal) {
 
 Verdict judge(const CommitRate& rate, const Goal& goal, double wrong_fail) {
   const bool at_least = goal.at_least;
+  if (goal.is_measured && rate.versions() > 0)
+    return goal.looks_high(rate) == at_least ? Verdict::pass : Verdict::fail;
   const double bound = goal.bound;
   const double if_above = at_least ? kWrongPass : wrong_fail;
   const double if_below = at_least ? wrong_fail : kWrongPass;
   if (goal.is_shown_high(rate, if_above)) return at_least ? Verdict::pass : Verdict::fail;
   if (rate.shows_below(bound, if_below)) return at_least ? Verdict::fail : Verdict::pass;
   return Verdict::inconclusive;
-}
-
-/// How many runs in all would decide it, if further runs are like the present ones. 0: no number would.
-std::uint64_t runs_to_decide(const Demand& demand, double wrong_fail, std::uint32_t runs) {
-  constexpr std::uint64_t kMost = 1'000'000;
-  const auto decided = [&](std::uint64_t factor) {
-    return judge(demand.rate.times(factor), demand.goal, wrong_fail) != Verdict::inconclusive;
-  };
-  std::uint64_t enough = 1;
-  while (enough * runs <= kMost && !decided(enough)) enough *= 2;
-  if (enough * runs > kMost) return 0;
-  std::uint64_t few = enough / 2;
-  while (enough - few > 1) {
-    const std::uint64_t middle = few + (enough - few) / 2;
-    (decided(middle) ? enough : few) = middle;
-  }
-  return enough * runs;
 }
 
 std::string how_to_decide(const Demand& demand, double wrong_fail, const measure::Outcome& outcome) {
@@ -64,8 +49,9 @@ bool Goal::is_shown_high(const CommitRate& rate, double error) const {
 }
 
 bool Goal::looks_high(const CommitRate& rate) const {
-  const double share = rate.value().value_or(bound);
-  return excludes_bound ? share > bound : share >= bound;
+  constexpr double kRounding = 1e-12;  // 999 of 1000 must equal 99.9%.
+  const double excess = rate.value().value_or(bound) - bound;
+  return excess > (excludes_bound ? kRounding : -kRounding);
 }
 
 Goal goal_of(const Condition& condition) {
@@ -73,7 +59,8 @@ Goal goal_of(const Condition& condition) {
     return {.within = condition.within.value_or(kNever - 1),
             .at_least = condition.is_lower_bound(),
             .bound = condition.bound,
-            .excludes_bound = condition.comparison == Comparison::above};
+            .excludes_bound =
+                condition.comparison == Comparison::above || condition.comparison == Comparison::at_most};
   // pNN <= T: at least NN % commit within T; pNN > T is its opposite.
   // pNN < T: at least NN % commit in less than T; pNN >= T is its opposite.
   const bool less_than =
@@ -95,36 +82,53 @@ Verdict judge(const Demand& demand, double wrong_fail) {
   return at_worst == at_best ? at_worst : Verdict::inconclusive;
 }
 
+std::uint64_t runs_to_decide(const Demand& demand, double wrong_fail, std::uint32_t runs) {
+  constexpr std::uint64_t kMost = 1'000'000;
+  const auto decided = [&](std::uint64_t factor) {
+    return judge(demand.rate.times(factor), demand.goal, wrong_fail) != Verdict::inconclusive;
+  };
+  std::uint64_t enough = 1;
+  while (enough * runs <= kMost && !decided(enough)) enough *= 2;
+  if (enough * runs > kMost) return 0;
+  std::uint64_t few = enough / 2;
+  while (enough - few > 1) {
+    const std::uint64_t middle = few + (enough - few) / 2;
+    (decided(middle) ? enough : few) = middle;
+  }
+  return enough * runs;
+}
+
+Interval interval_of_pass(const CommitRate& rate, bool is_lower_bound) {
+  const Interval both = rate.interval(1 - 2 * kWrongPass);
+  return is_lower_bound ? Interval{both.low, 1} : Interval{0, both.high};
+}
+
 std::string explain(const Demand& demand, double wrong_fail, const scenario::Scenario& scenario,
                     const measure::Outcome& outcome, Verdict verdict) {
   const CommitRate& rate = demand.rate;
-  if (rate.versions() == 0) return "no version was committed or lost yet";
-  std::string seen = fmt::format("{} of {} versions committed{}: {}", rate.committed(), rate.versions(),
+  const std::string_view noun = outcome.programs ? "write" : "version";
+  if (rate.versions() == 0) return fmt::format("no {} was committed or lost yet", noun);
+  std::string seen = fmt::format("{} of {} {}s committed{}: {}", rate.committed(), rate.versions(), noun,
                                  in_time(demand.goal), rounded_share(*rate.value()));
   const auto lost = std::ranges::count_if(outcome.versions, [](const measure::VersionRecord& version) {
     return version.end == measure::End::lost && version.never_entered();
   });
+  if (demand.goal.is_measured) seen += ", as measured";
   if (lost > 0) seen += fmt::format("; {} reached no node", lost);
   if (verdict != Verdict::inconclusive) return seen;
   const bool is_in_doubt =
       judge(demand.at_worst, demand.goal, wrong_fail) != judge(demand.at_best, demand.goal, wrong_fail);
-  return seen + "; " +
-         (is_in_doubt ? why_unsure(scenario, outcome) : how_to_decide(demand, wrong_fail, outcome));
+  if (is_in_doubt) return seen + "; " + why_unsure(scenario, outcome);
+  return fmt::format("{}; {}. To judge the measured value, add --set run.bounds=measured", seen,
+                     how_to_decide(demand, wrong_fail, outcome));
 }
 
-bool may_be_decided(const Condition& condition, measure::Outcome outcome, double wrong_fail,
-                    std::uint64_t runs) {
-  const auto fits = [&] {
-    const std::uint64_t needed = runs_to_decide(demand(condition, outcome), wrong_fail, outcome.runs);
-    return needed > 0 && needed < runs + outcome.runs;  // The estimate is a multiple of the runs so far.
-  };
-  if (outcome.versions.empty() || runs <= outcome.runs) return false;
-  if (fits()) return true;
+measure::Outcome with_all_committed(measure::Outcome outcome) {
   for (measure::VersionRecord& version : outcome.versions) {
     version.end = measure::End::committed;
     version.committed = version.published;
   }
-  return fits();
+  return outcome;
 }
 
 }  // namespace hearsay::verdict

@@ -20,7 +20,8 @@ struct Goal {
   bool at_least = true;  ///< the rate must be at least `bound`; else at most
   double bound = 0;
   bool less_than = false;       ///< explanations say "in less than" `within` + 1 us
-  bool excludes_bound = false;  ///< the rate must be above `bound`
+  bool excludes_bound = false;  ///< a rate that equals `bound` is on its low side
+  bool is_measured = false;     ///< the observed rate decides, without statistics
 
   /// Whether `rate` shows that the true rate is on the high side of `bound`. A yes is wrong with probability
   /// at most `error`.
@@ -47,13 +48,17 @@ Demand demand(const Condition& condition, const measure::Outcome& outcome);
 /// kWrongPass. Inconclusive if the doubts decide it.
 Verdict judge(const Demand& demand, double wrong_fail);
 
+/// How many runs in all would decide it, if further runs are like these `runs`. 0: no number would.
+std::uint64_t runs_to_decide(const Demand& demand, double wrong_fail, std::uint32_t runs);
+
+/// The one-sided interval with which a rate passes.
+Interval interval_of_pass(const CommitRate& rate, bool is_lower_bound);
+
 /// One sentence that explains the verdict. If that is inconclusive, it says what would decide it.
 std::string explain(const Demand& demand, double wrong_fail, const scenario::Scenario& scenario,
                     const measure::Outcome& outcome, Verdict verdict);
 
-/// Whether so many runs in all could decide it: if further runs are like these, or if all of their versions
-/// commit.
-bool may_be_decided(const Condition& condition, measure::Outcome outcome, double wrong_fail,
-                    std::uint64_t runs);
+/// The same outcome if all of its versions had committed at once.
+measure::Outcome with_all_committed(measure::Outcome outcome);
 
 }  // namespace hearsay::verdict

@@ -24,20 +24,30 @@ using scenario::Scenario;
 
 void judge_rate(const Scenario& scenario, const Condition& condition, const Outcome& outcome,
                 double wrong_fail, Judged& judged) {
-  const Demand demanded = demand(condition, outcome);
+  Demand demanded = demand(condition, outcome);
+  demanded.goal.is_measured = scenario.run.judges_measured;
+  judged.verdict = judge(demanded, wrong_fail);
   if (condition.quantile > 0) {
-    if (const auto latency = measure::latency(measure::summarize(outcome), condition.quantile)) {
+    const Summary summary = measure::summarize(outcome);
+    if (const auto latency = measure::latency(summary, condition.quantile)) {
       judged.observed = milliseconds(*latency);
       judged.why =
           fmt::format("it is {}; ", rounded_beside(static_cast<Duration>(condition.bound), *latency));
     } else if (demanded.rate.versions() > 0) {
-      judged.why = "it is infinite, since too many versions were lost; ";
+      judged.why = falls_on_late_write(summary, condition.quantile)
+                       ? "it is beyond the deadline; "
+                       : fmt::format("it is infinite, since too many {} were lost; ",
+                                     outcome.programs ? "writes" : "versions");
     }
   } else {
     judged.observed = demanded.rate.value();
-    judged.interval = demanded.rate.interval();
+    if (!demanded.goal.is_measured)
+      judged.interval = judged.verdict == Verdict::pass
+                            ? interval_of_pass(demanded.rate, demanded.goal.at_least)
+                            : demanded.rate.interval();
   }
-  judged.verdict = judge(demanded, wrong_fail);
+  if (judged.verdict == Verdict::inconclusive)
+    judged.runs_to_decide = runs_to_decide(demanded, wrong_fail, outcome.runs);
   judged.why += explain(demanded, wrong_fail, scenario, outcome, judged.verdict);
 }
 
@@ -82,6 +92,7 @@ Verdict worst(const Judgement& judgement) {
 std::string_view to_string(Verdict verdict) { return word_for(verdict, "pass", "fail", "inconclusive"); }
 
 std::size_t count_rates(const Scenario& scenario) {
+  if (scenario.run.judges_measured) return 0;
   return static_cast<std::size_t>(
       std::ranges::count_if(scenario.expectations, &Condition::is_rate, &Expectation::condition));
 }
@@ -125,20 +136,54 @@ Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t ra
   return judgement;
 }
 
-bool more_runs_may_decide(const Scenario& scenario, const Outcome& outcome, std::size_t rates,
-                          std::uint64_t runs) {
+std::uint64_t runs_for_verdict(const Scenario& scenario, const Outcome& outcome, std::size_t rates,
+                               std::uint64_t most) {
   const Judgement judgement = judge(scenario, outcome, rates);
-  if (judgement.verdict != Verdict::inconclusive || !judgement.reasons.empty()) return false;
-  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
-    if (const Expectation& each = scenario.expectations[i];
-        each.severity == scenario::Severity::fail &&
-        judgement.expectations[i].verdict == Verdict::inconclusive &&
-        (!each.condition.is_rate() ||
-         !may_be_decided(each.condition,
-                         each.during.empty() ? outcome : part_during(each.during, scenario, outcome).outcome,
-                         kWrongFail / static_cast<double>(rates), runs)))
-      return false;
-  return true;
+  if (most <= outcome.runs || judgement.verdict != Verdict::inconclusive || !judgement.reasons.empty())
+    return 0;
+  // An estimate is a multiple of the runs so far.
+  const auto fits = [&](std::uint64_t runs) { return runs > 0 && runs < most + outcome.runs; };
+  bool may_pass = true;
+  std::uint64_t to_pass = 0;
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
+    const Expectation& each = scenario.expectations[i];
+    if (each.severity != scenario::Severity::fail ||
+        judgement.expectations[i].verdict != Verdict::inconclusive)
+      continue;
+    may_pass &= each.condition.is_rate();
+    if (!each.condition.is_rate()) continue;
+    const Outcome part = each.during.empty() ? outcome : part_during(each.during, scenario, outcome).outcome;
+    std::uint64_t runs = judgement.expectations[i].runs_to_decide;
+    const Demand seen = demand(each.condition, part);
+    if (fits(runs) && seen.goal.looks_high(seen.rate) != seen.goal.at_least) return std::min(runs, most);
+    // The runs so far may have been unlucky.
+    if (!fits(runs) && !part.versions.empty())
+      runs = runs_to_decide(demand(each.condition, with_all_committed(part)),
+                            kWrongFail / static_cast<double>(rates), outcome.runs);
+    may_pass &= fits(runs);
+    to_pass = std::max(to_pass, runs);
+  }
+  return may_pass && to_pass > 0 ? std::clamp<std::uint64_t>(to_pass, outcome.runs + 1, most) : 0;
+}
+
+/// A bound on the commits within a time also bounds all commits from below, but not from above.
+ShownInterval interval_of_commit_rate(const Scenario& scenario, const Outcome& outcome,
+                                      const Judgement& judgement) {
+  bool has_lower = false;
+  bool has_upper = false;
+  for (std::size_t i = 0; i < std::min(scenario.expectations.size(), judgement.expectations.size()); ++i) {
+    const Expectation& each = scenario.expectations[i];
+    if (!each.condition.is_rate() || !each.during.empty() || scenario.run.judges_measured ||
+        judgement.expectations[i].verdict != Verdict::pass)
+      continue;
+    const Goal goal = goal_of(each.condition);
+    has_lower |= goal.at_least;
+    has_upper |= !goal.at_least && goal.within == kNever - 1;
+  }
+  const CommitRate rate(outcome);
+  if (has_lower != has_upper) return {interval_of_pass(rate, has_lower), 1 - kWrongPass, true};
+  const double confidence = has_lower ? 1 - 2 * kWrongPass : kConfidence;
+  return {rate.interval(confidence), confidence};
 }
 
 }  // namespace hearsay::verdict

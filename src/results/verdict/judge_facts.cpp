@@ -39,15 +39,16 @@ std::optional<double> shown(const Condition& condition, double observed) {
   return std::isinf(observed) ? std::nullopt : std::optional(observed / kMillisecond);
 }
 
-std::string_view why_infinite(const Condition& condition) {
+std::string_view why_infinite(const Condition& condition, const Outcome& outcome) {
   if (condition.metric == Metric::recovery)
     return "nodes still lacked versions when the run ended (to wait longer, raise publish.deadline)";
-  return condition.metric == Metric::staleness ? "nodes served old values to the end" : "a version was lost";
+  if (condition.metric == Metric::staleness) return "nodes served old values to the end";
+  return outcome.programs ? "a write did not reach all nodes before its deadline" : "a version was lost";
 }
 
-std::string in_words(const Condition& condition, double observed) {
+std::string in_words(const Condition& condition, double observed, const Outcome& outcome) {
   if (std::isinf(observed) && condition.figure != nullptr) return "infinite";
-  if (std::isinf(observed)) return fmt::format("infinite, since {}", why_infinite(condition));
+  if (std::isinf(observed)) return fmt::format("infinite, since {}", why_infinite(condition, outcome));
   if (condition.is_time())
     return rounded_beside(static_cast<Duration>(condition.bound), static_cast<Duration>(observed));
   if (condition.is_share()) return rounded_share(observed);
@@ -166,8 +167,9 @@ std::string seen(const Condition& condition, const Worst& worst, const Outcome& 
   const bool is_range = worst.verdict == Verdict::inconclusive && least < greatest;
   if (!is_range)
     return (is_censored(condition, worst, outcome) ? "it is more than " : "it is ") +
-           in_words(condition, value);
-  return fmt::format("it is between {} and {}", in_words(condition, least), in_words(condition, greatest));
+           in_words(condition, value, outcome);
+  return fmt::format("it is between {} and {}", in_words(condition, least, outcome),
+                     in_words(condition, greatest, outcome));
 }
 
 /// Some runs are added only to decide rates. They do not make other expectations stricter. But an expectation
@@ -312,7 +314,11 @@ std::string nothing_during(const std::string& phase) {
 void judge_fact(const Scenario& scenario, std::size_t expectation, const Outcome& outcome, Judged& judged) {
   const Condition& condition = scenario.expectations[expectation].condition;
   const std::vector<Fact> runs = by_run(scenario, expectation, outcome);
-  const std::size_t asked = runs.size() - outcome.added;
+  // What a check has found counts in every run.
+  const bool is_on_findings =
+      outcome.programs && (condition.metric == Metric::signature ||
+                           (condition.figure != nullptr && condition.figure->counts_findings()));
+  const std::size_t asked = runs.size() - (is_on_findings ? 0 : outcome.added);
   const Worst worst = worst_of(condition, std::span(runs).first(asked));
   const double value = worst.fact.seen;
   if (std::isnan(value)) {

@@ -7,8 +7,6 @@
 namespace hearsay::verdict {
 namespace {
 
-constexpr double kConfidence = 0.95;
-
 struct Tally {
   std::uint64_t versions = 0;
   std::uint64_t committed = 0;
@@ -43,10 +41,10 @@ std::optional<double> CommitRate::value() const {
   return versions_ > 0 ? std::optional(Tally{versions_, committed_}.share()) : std::nullopt;
 }
 
-Interval CommitRate::interval() const {
-  if (bets_) return shares_.two_sided(kConfidence);
+Interval CommitRate::interval(double confidence) const {
+  if (bets_) return shares_.two_sided(confidence);
   const std::uint64_t all = versions_ + open_;
-  return {two_sided(committed_, all, kConfidence).low, two_sided(committed_ + open_, all, kConfidence).high};
+  return {two_sided(committed_, all, confidence).low, two_sided(committed_ + open_, all, confidence).high};
 }
 
 bool CommitRate::shows_at_least(double bound, double error) const {

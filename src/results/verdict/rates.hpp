@@ -12,6 +12,9 @@
 
 namespace hearsay::verdict {
 
+/// The confidence of the intervals that results show.
+inline constexpr double kConfidence = 0.95;
+
 /// The rate at which the settled versions of an outcome commit within a time. Each version is one
 /// observation. But if the versions of a run depend on each other, the run is one observation: its share of
 /// commits.
@@ -29,8 +32,8 @@ class CommitRate {
   /// The share over all versions of all runs. Nothing if none has settled.
   std::optional<double> value() const;
 
-  /// The true rate lies within these limits in 19 of 20 cases, whatever becomes of versions that are open.
-  Interval interval() const;
+  /// The true rate lies within these limits with this probability, whatever becomes of open versions.
+  Interval interval(double confidence = kConfidence) const;
 
   /// Whether the observations show that the true rate is at least `bound`, or below it. A yes is wrong with
   /// probability at most `error`.

@@ -37,13 +37,14 @@ struct Judged {
   std::string that;
   std::optional<double> observed;  ///< in the unit of the JSON (rates 0..1, latencies in ms); nothing if not
                                    ///< observed, or infinite
-  std::optional<Interval> interval;  ///< of commit_rate
+  std::optional<Interval> interval;  ///< of commit_rate. For a pass, it is the one-sided one that decided
   Verdict verdict = Verdict::inconclusive;
   std::string why;          ///< one sentence for people; if inconclusive, it says what would decide it
   std::string during = {};  ///< the phase it is about; empty: all of the run
   scenario::Severity severity = scenario::Severity::fail;  ///< a warning does not affect the verdict
-  bool is_waived = false;     ///< it was not judged, but nobody asked for it, so it lets the run pass
-  std::string obstacle = {};  ///< Why no run showed the metric. It is empty if one did.
+  bool is_waived = false;            ///< it was not judged, but nobody asked for it, so it lets the run pass
+  std::string obstacle = {};         ///< Why no run showed the metric. It is empty if one did.
+  std::uint64_t runs_to_decide = 0;  ///< About so many runs in all would decide a rate. 0: no number would.
 };
 
 /// The verdict on one result.
@@ -61,16 +62,28 @@ struct Judgement {
 /// The probability that a command fails although all rates are good.
 inline constexpr double kWrongFail = 1.0 / 1'000;
 
-/// How many of the expectations are on rates.
+/// How many of the expectations are on rates, and need statistics.
 std::size_t count_rates(const scenario::Scenario& scenario);
 
 /// Whether `outcome` decides every expectation of `scenario` on a rate: pass or fail. `rates`: how many rates
 /// the command judges in all.
 bool rates_decided(const scenario::Scenario& scenario, const measure::Outcome& outcome, std::size_t rates);
 
-/// Whether only undecided rates keep `outcome` from a verdict, and so many `runs` in all could decide them.
-bool more_runs_may_decide(const scenario::Scenario& scenario, const measure::Outcome& outcome,
-                          std::size_t rates, std::uint64_t runs);
+/// Returns about how many runs in all would give `outcome` a verdict: a failure of one rate, or a pass of
+/// all. Returns 0 if it has a verdict, or if `most` runs would not give it one.
+std::uint64_t runs_for_verdict(const scenario::Scenario& scenario, const measure::Outcome& outcome,
+                               std::size_t rates, std::uint64_t most);
+
+/// The confidence interval that a result shows for its commit rate.
+struct ShownInterval {
+  Interval limits;
+  double confidence;
+  bool is_one_sided = false;
+};
+
+/// If a bound on a rate has passed, this is the interval that proves it. Otherwise it is a two-sided one.
+ShownInterval interval_of_commit_rate(const scenario::Scenario& scenario, const measure::Outcome& outcome,
+                                      const Judgement& judgement);
 
 /// What one run shows for each expectation that is not on a rate. Call it for each run before runs are
 /// merged.

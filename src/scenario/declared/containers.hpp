@@ -24,8 +24,9 @@ struct ContainerKeys : KeysOfTable {
       add("args", literal_words(),
           {"the further arguments, without a shell or placeholders; \"command\" in [nodes] replaces them",
            "the command of the image"});
-  DeclaredKey env = add("env", "a table of strings, such as { LEVEL = \"debug\" }",
-                        {"variables without placeholders, besides those of the image", "none"});
+  DeclaredKey env =
+      add("env", "a table of strings, numbers and booleans, such as { LEVEL = \"debug\", WORKERS = 2 }",
+          {"variables without placeholders, besides those of the image", "none"});
   TypedKey<std::string> user =
       add("user", plain_text("1000:1000"), {"the user, and after a colon the group", "that of the image"});
   TypedKey<std::string> working_dir =

@@ -44,10 +44,12 @@ struct NodesKeys : KeysOfTable {
           {.meaning = "the working directory of the command; \"{dir}\" is the data directory of each server",
            .fallback = "the current folder",
            .may_differ = true});
-  DeclaredKey env = add("env", "a table of strings, such as { LEVEL = \"debug\" }",
-                        {.meaning = "variables for the program, besides those that Hearsay was started with",
-                         .fallback = "none",
-                         .may_differ = true});
+  DeclaredKey env =
+      add("env", "a table of strings, numbers and booleans, such as { LEVEL = \"debug\", WORKERS = 2 }",
+          {.meaning = "variables for the program, besides those that Hearsay was started with. In a group, "
+                      "false removes a variable, and \"false\" sets it",
+           .fallback = "none",
+           .may_differ = true});
   DeclaredKey knobs = add("knobs", "a table of lists, such as { timeout = [15000, 500] } for {timeout}",
                           {.meaning = "placeholders that try varies; the first choice is the default, and a "
                                       "value of the same name pins one",

@@ -152,6 +152,12 @@ struct RunKeys : KeysOfTable {
           {"`hearsay run` makes this many runs, with seed, seed + 1, …, unless it has --repeat or --stop-at. "
            "The scenario that --keep saves makes only one run",
            "none"});
+  TypedKey<std::string> bounds =
+      add("bounds", choice({"proven", "measured"}),
+          {"how expectations on the commit rate and on percentiles of the latency are judged. \"proven\" "
+           "needs statistical evidence about the true value. \"measured\" compares the bound with the "
+           "measured value, so it needs no further runs, but another seed may give another verdict",
+           "proven"});
   TypedKey<std::int64_t> first_runs =
       add("first_runs", whole_number(2, 200, 6),
           {"`hearsay check` begins with this many runs of a program, and adds runs only if something looks "

@@ -1,0 +1,121 @@
+#include "cli/runs/added_runs.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <span>
+
+#include "base/shown.hpp"
+#include "base/unicode.hpp"
+#include "cli/output/own_folder.hpp"
+#include "results/verdict/verdict.hpp"
+#include "runner/worlds.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+// The budgets. The first two are for the whole command.
+constexpr std::uint64_t kMessagesOfSimulations = 100'000'000;  // 10 to 40 s of one processor
+constexpr std::uint64_t kCallsOfPrograms = 1'200'000;          // about a processor minute
+constexpr Duration kTimeOfLiveRuns = 30 * kSecond;             // scenario time, for each scenario
+
+constexpr std::uint32_t kMostSimulatedRuns = 1'000'000;
+constexpr std::uint32_t kMostOtherRuns = 10'000;  // This is also the only limit of --repeat auto.
+constexpr std::uint32_t kStepOfPrograms = 4;
+
+bool is_program(const scenario::Scenario& scenario) { return !scenario.programs.command.empty(); }
+
+}  // namespace
+
+AddedRuns::AddedRuns(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options)
+    : scenarios_(scenarios), options_(options), calls_left_(kCallsOfPrograms) {
+  for (const scenario::Scenario& scenario : scenarios) rates_ += verdict::count_rates(scenario);
+}
+
+bool AddedRuns::may_add(const scenario::Scenario& scenario) const {
+  if (options_.repeat_of(scenario) || verdict::count_rates(scenario) == 0) return false;
+  if (options_.until_sure) return true;
+  if (options_.check_determinism) return false;
+  return !is_program(scenario) || !(options_.stop || lies_in_own_folder(scenario.file));
+}
+
+bool AddedRuns::is_costly(const scenario::Scenario& scenario) const {
+  return !options_.until_sure && !runner::world_named(scenario.world).deterministic;
+}
+
+/// A scenario of programs gets an equal part of what the earlier ones have left.
+std::uint64_t AddedRuns::affordable_runs(std::size_t index, const measure::Outcome& merged) const {
+  if (!merged.programs)
+    return static_cast<std::uint64_t>(
+        1 + kTimeOfLiveRuns / std::max<Duration>(merged.duration / merged.runs, 100 * kMillisecond));
+  if (merged.lag) return 1;  // Real time has no measure of work.
+  const auto sharers = static_cast<std::uint64_t>(
+      std::ranges::count_if(std::span(scenarios_).subspan(index),
+                            [this](const auto& each) { return is_program(each) && may_add(each); }));
+  const std::uint64_t own = merged.programs->effort.unshared().calls;
+  const std::uint64_t shared = merged.programs->effort.total().calls - own;
+  const std::uint64_t budget = calls_left_ / sharers;
+  return (budget - std::min(budget, shared)) * merged.runs / std::max<std::uint64_t>(own, 1);
+}
+
+void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& plan) const {
+  const scenario::Scenario& scenario = scenarios_[index];
+  if (!may_add(scenario)) return;
+  const bool is_simulated = !options_.until_sure && !is_costly(scenario);
+  const std::uint32_t most =
+      options_.old.max_runs.value_or(is_simulated ? kMostSimulatedRuns : kMostOtherRuns);
+  job.most_runs = most;
+  // All runs write to the same logs, so a run that fails must be the last one.
+  if (is_program(scenario) && is_costly(scenario))
+    job.step = scenario.programs.logs.empty() ? kStepOfPrograms : 1;
+
+  if (is_simulated) {
+    job.enough = [this, &scenario, &plan, index, most](const measure::Outcome& merged) {
+      const std::uint64_t budget = kMessagesOfSimulations / scenarios_.size();
+      const std::uint64_t per_run = std::max<std::uint64_t>(merged.messages.sent / merged.runs, 1);
+      plan.expect(index, std::min<std::uint64_t>(budget / per_run + 1, most));
+      plan.set_estimate(runner::Estimate::at_most);
+      return merged.messages.sent >= budget || verdict::rates_decided(scenario, merged, rates_);
+    };
+    return;
+  }
+  job.enough = [this, &scenario, &plan, index, most,
+                expected = std::uint64_t{0}](measure::Outcome merged) mutable {
+    if (is_costly(scenario)) merged.sequential = merged.runs > 1;
+    const std::uint64_t limit = is_costly(scenario) ? affordable_runs(index, merged) : most;
+    const std::uint64_t needed =
+        verdict::runs_for_verdict(scenario, merged, rates_, std::min<std::uint64_t>(limit, most));
+    // The estimate is a multiple of the runs so far. An earlier one is finer, as long as it agrees.
+    if (expected > needed || expected + merged.runs <= needed || expected <= merged.runs) expected = needed;
+    plan.expect(index, expected);
+    plan.set_estimate(runner::Estimate::about);
+    return is_costly(scenario) ? needed == 0 : verdict::rates_decided(scenario, merged, rates_);
+  };
+}
+
+void AddedRuns::settle(const scenario::Scenario& scenario, measure::Outcome& merged) {
+  if (!may_add(scenario) || !is_costly(scenario)) return;
+  merged.sequential = merged.runs > 1;
+  if (merged.programs) calls_left_ -= std::min(calls_left_, merged.programs->effort.total().calls);
+}
+
+std::string cost_of_decision(const report::Result& result, Duration spent) {
+  const measure::Outcome& outcome = result.outcome;
+  if (!outcome.programs || outcome.lag || outcome.interrupted ||
+      result.judgement.verdict != verdict::Verdict::inconclusive)
+    return "";
+  std::uint64_t runs = 0;
+  for (const verdict::Judged& judged : result.judgement.expectations)
+    if (judged.severity == scenario::Severity::fail) runs = std::max(runs, judged.runs_to_decide);
+  if (runs == 0) return "";
+  const measure::Effort& effort = outcome.programs->effort;
+  const double share_of_run = static_cast<double>(effort.unshared().calls) /
+                              static_cast<double>(std::max<std::uint64_t>(effort.total().calls, 1)) /
+                              outcome.runs;
+  return fmt::format(
+      "{}: a decision needs about {} in all, which take about {} of processor time",
+      printable(result.scenario.file), shown_count(runs, "run"),
+      runner::in_words(static_cast<double>(spent) / kSecond * share_of_run * static_cast<double>(runs)));
+}
+
+}  // namespace hearsay::cli
