@@ -1,7 +1,6 @@
 #include "programs/after_the_read.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "faults/heal.hpp"
 #include "programs/checks/flaws.hpp"
@@ -62,28 +61,18 @@ std::optional<Duration> AfterTheRead::lesson_on(const measure::Flaw& flaw) {
   return haste_.ends_at_failure ? observer_.recall({measure::Lesson::Of::failure, flaw.kind}) : std::nullopt;
 }
 
-/// Steady faults are part of the network, so there is no time after them. The workload has then tested the
-/// delivery already, if each node has taken a write and no check has found anything.
-bool AfterTheRead::has_shown_delivery() {
+/// Steady faults are part of the network. If no check has found anything under them, the workload has sampled
+/// the delivery already, and one more write of each node is enough.
+bool AfterTheRead::has_sampled_delivery() {
   const auto is_steady = [this](const scenario::Fault& each) { return faults::is_steady(each, scenario_); };
-  if (!haste_.trusts_workload || scenario_.clients.watch || !world_.found().findings.empty() ||
-      expectation_on(checks::kUndelivered, scenario_) != nullptr ||
-      !std::ranges::all_of(scenario_.faults, is_steady))
-    return false;
-  const history::Holdings& holdings = world_.history().holdings();
-  std::set<NodeId> writers;
-  for (Slot slot = 0; slot < holdings.versions(); ++slot)
-    if (holdings.is_acknowledged(slot)) writers.insert(holdings.write(slot).node);
-  return writers.size() >= world_.last_writes().nodes();
+  return haste_.trusts_workload && world_.found().findings.empty() &&
+         std::ranges::all_of(scenario_.faults, is_steady);
 }
 
 void AfterTheRead::write_again() {
   if (!needs_last_writes()) return;
   write_once();
   if (goes_on()) await_writers();
-  if (has_shown_delivery())
-    return world_.found().cannot_judge(
-        checks::kUndelivered, "no fault has ended, and the writes of all nodes arrived during the faults");
   // `check` ignores a failure that its baseline has, so a lost version must not hide a mute cluster.
   const bool has_only_losses =
       !haste_.is_in_search && !scenario_.programs.is_second_run &&
@@ -104,8 +93,8 @@ void AfterTheRead::repeat_workload() {
       !scenario_.faults.empty() && (!has_ended_early_ || checks::promises_delivery(scenario_));
   const std::uint64_t of_workload =
       scenario_.publish.versions / std::max<NodeId>(world_.last_writes().takers(), 1);
-  const auto writes =
-      static_cast<std::uint32_t>(needs_all ? std::clamp(of_workload, kLeastWrites, kMostWrites) : 1);
+  const auto writes = static_cast<std::uint32_t>(
+      needs_all && !has_sampled_delivery() ? std::clamp(of_workload, kLeastWrites, kMostWrites) : 1);
   const auto shortfall = [this] {
     return checks::shortfall_of(scenario_, world_.history().arrivals(), calm_writes_);
   };

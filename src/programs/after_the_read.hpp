@@ -31,7 +31,7 @@ class AfterTheRead : protected Stepper {
   NodeId nodes_up();
   bool has_new_failure();
   bool needs_last_writes();
-  bool has_shown_delivery();
+  bool has_sampled_delivery();
   Duration patience_with(const measure::Flaw& flaw);
   std::optional<Duration> lesson_on(const measure::Flaw& flaw);
   void await_writers();

@@ -66,18 +66,19 @@ TEST_F(OwnServer, ASavedRunGetsNoFurtherRuns) {
   EXPECT_THAT(ended.out, HasSubstr("in 1 run;"));
 }
 
-TEST_F(OwnServer, WaitsForNewWritesOnlyIfAFaultHasEnded_OrIfAnExpectationAsks) {
-  const auto undelivered = [this](const std::string& more) {
+TEST_F(OwnServer, MakesOneNewWriteOfEachNode_UnlessAFaultHasEnded) {
+  const auto log_with = [this](const std::string& more) {
     const std::string loss = fault("loss", "drop", "probability = '5%'\nprotocol = 'ip'\n" + more);
-    return result_of(
+    const Json result = result_of(
         "cluster.nodes = 2\nclients.quiet = '10s'\n[nodes]\nport = 8000\ncommand = '" HEARSAY_SOURCE_DIR
-        "/examples/pusher.py'\nenv = { LISTEN = '{address}:8000', PEERS = '{peer}:8000' }\n"
+        "/examples/pusher.py'\nenv = { LISTEN = '{address}:8000', PEERS = '{peer}:8000' }\nlogs = 'logs'\n"
         "write = { http = 'PUT /items', body = '[{version}]' }\nread.log = 'stored (\\d+)'\n" +
-        loss)["programs"]["figures"]["undelivered"];
+        loss);
+    EXPECT_EQ(result["programs"]["figures"]["undelivered"], 0);
+    return text_of(folder_.path("logs/n0.log"));
   };
-  EXPECT_EQ(undelivered(""), nullptr);
-  EXPECT_EQ(undelivered("for = '5s'"), 0);
-  EXPECT_EQ(undelivered(expect("undelivered == 0")), 0);
+  EXPECT_THAT(log_with(""), ::testing::AllOf(HasSubstr("stored 12"), ::testing::Not(HasSubstr("stored 13"))));
+  EXPECT_THAT(log_with("for = '5s'"), HasSubstr("stored 20"));
 }
 
 TEST_F(OwnServer, AVariableMayBeANumberOrABoolean) {
