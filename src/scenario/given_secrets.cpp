@@ -71,10 +71,41 @@ std::vector<Spot> spots_in(Table& tree) {
   return all;
 }
 
+/// Whether a word chooses a mode, as in AUTH=optional.
+bool is_switch(std::string_view word) {
+  static const Pattern modes(
+      "(?i)^(?:optional|required?|mandatory|prefer(?:red)?|allow(?:ed)?|deny|denied|forbid(?:den)?|strict|"
+      "permissive|relaxed|lenient|always|never|auto(?:matic)?|manual|default|enable|disable|enforced?|"
+      "ignored?|"
+      "skip|active|inactive|open|closed|anonymous|trust|insecure|secure|simple|plain|plaintext|static|"
+      "dynamic|"
+      "local|remote|internal|external|file|memory|verify(?:-\\w+)?|mutual|mtls|sasl|ldap|oauth2?|oidc|saml|"
+      "kerberos|gssapi|digest|hmac|cert(?:ificate)?|scram(?:-sha-\\d+)?)$");
+  return modes.is_in(word);
+}
+
+/// Returns the values of keys that address data, such as "region" in partition_key=region. A long one may
+/// still be a secret.
+std::vector<std::string_view> keys_of_data_in(std::string_view text) {
+  static const Pattern of_data(
+      "(?i)(?:^|[^a-z])(?:partition(?:ing)?|shard(?:ing)?|rout(?:e|ing)|sort|range|row|column|primary|"
+      "foreign|"
+      "unique|index|lookup|cache|lock|leader|grouping|dedup[a-z]*|idempotency|ordering|record|map|tag|label|"
+      "topology|affinity|topic|counter)[-_.]?key"
+      R"(["']?[ \t=:]+["']?([\w.:/-]{1,24})(?:$|[\s"',;&]))");
+  return of_data.all_in(text);
+}
+
+/// A reference hides a value from all that compares settings. So fewer values get one than get a mask.
 std::vector<std::string> secrets_at(const Spot& spot) {
   if (!spot.reaches_program) return {};
+  const std::string assignment = spot.key + '=' + spot.text;
+  const std::vector<std::string_view> plain = keys_of_data_in(assignment);
   std::vector<std::string> all = secrets_in_variable(spot.key, with_masked_references(spot.text));
-  std::erase_if(all, [&](const std::string& each) { return spot.text.find(each) == std::string::npos; });
+  std::erase_if(all, [&](const std::string& each) {
+    return spot.text.find(each) == std::string::npos || is_switch(each) ||
+           std::ranges::count(plain, each) > 0;
+  });
   return all;
 }
 
@@ -132,7 +163,7 @@ std::string conceal_setting(const std::string& setting, NamedSecrets& named) {
   if (key == setting || path.empty() || std::ranges::count(kSectionsWithSecrets, path.front()) == 0)
     return setting;
   const std::string_view typed = after_space(std::string_view(setting).substr(key.size() + 1));
-  std::optional<Node> value = parse_value(typed, {});
+  std::optional<Node> value = value_of_setting(key, typed, {});
   if (!value) return setting;
   const bool is_bare = value->as<Text>() != nullptr && value->as<Text>()->text == typed;
   std::vector<Spot> spots;
@@ -214,6 +245,12 @@ std::string concealed_scenario(const std::string& toml, std::string_view options
   return has_secret ? to_readable_toml(tree) : toml;
 } catch (const InputError&) {
   return toml;  // The command that runs it reports the damage.
+}
+
+std::set<std::string> references_in(std::string_view text) {
+  static const Pattern reference(R"(<secret:(\w+)>)");
+  const std::vector<std::string_view> names = reference.all_in(text);
+  return {names.begin(), names.end()};
 }
 
 bool differ_only_in_secrets(const std::string& one, const std::string& other) {

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -34,6 +35,9 @@ std::string concealed_options(std::string_view command);
 
 /// Returns a scenario with references in the place of the secrets that these options spell out.
 std::string concealed_scenario(const std::string& toml, std::string_view options);
+
+/// Returns the names of the secrets to which a saved text refers.
+std::set<std::string> references_in(std::string_view text);
 
 /// Whether both texts are equal, except that one has references where the other has secrets.
 bool differ_only_in_secrets(const std::string& one, const std::string& other);

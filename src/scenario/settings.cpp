@@ -97,8 +97,10 @@ void apply_one(const std::string& setting, Table& tree, std::vector<Problem>& pr
   try {
     const std::size_t equals = setting.find('=');
     if (equals == std::string::npos) throw Misplaced{std::string(kForm)};
-    const std::vector<std::string_view> path = split(trimmed(std::string_view(setting).substr(0, equals)));
-    std::optional<Node> value = parse_value(after_space(std::string_view(setting).substr(equals + 1)), where);
+    const std::string_view key = trimmed(std::string_view(setting).substr(0, equals));
+    const std::vector<std::string_view> path = split(key);
+    std::optional<Node> value =
+        value_of_setting(key, after_space(std::string_view(setting).substr(equals + 1)), where);
     if (!value) throw Misplaced{"the value is neither TOML nor plain text"};
     if (path.front() == "loss")
       throw Misplaced{"loss has its own option; write --loss, and then what follows the ="};
@@ -115,6 +117,22 @@ void apply(const std::vector<std::string>& settings, Table& tree, std::vector<Pr
   for (const std::string& setting : settings) apply_one(setting, tree, problems);
   upgrade_old_settings(tree);
   if (!settings.empty()) take_given_secrets(tree);
+}
+
+std::optional<Node> value_of_setting(std::string_view key, std::string_view typed, const Location& where) {
+  if (respelled_by_toml(key, typed)) return Node{where, Text{std::string(trimmed(typed)), where}};
+  return parse_value(typed, where);
+}
+
+/// Whoever writes 10_000 means a number.
+std::optional<std::string> respelled_by_toml(std::string_view key, std::string_view typed) {
+  if (!key.starts_with("nodes.values.") && !key.starts_with("nodes.env.")) return {};
+  const std::optional<Node> value = parse_value(typed, {});
+  if (!value || value->as<Text>() != nullptr || value->as<Array>() != nullptr ||
+      value->as<Table>() != nullptr || typed.find('_') != std::string_view::npos ||
+      describe(*value) == trimmed(typed))
+    return {};
+  return describe(*value);
 }
 
 bool is_setting(const Location& where) { return where.file.starts_with(kPlace); }

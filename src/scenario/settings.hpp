@@ -3,7 +3,9 @@
 // Settings of the command line, applied to the tree of a scenario before it is validated, so that they meet
 // the same checks as the file.
 
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "scenario/tree.hpp"
@@ -15,6 +17,14 @@ namespace hearsay::scenario {
 /// `fault.loss.probability` has a place in every tree: if no fault is called loss, it adds a fault that drops
 /// messages from start to end.
 void apply(const std::vector<std::string>& settings, Table& tree, std::vector<Problem>& problems);
+
+/// Reads the value of a setting as TOML, or else as plain text. A value or a variable of the nodes keeps its
+/// spelling. Returns nothing if it is neither.
+std::optional<Node> value_of_setting(std::string_view key, std::string_view typed, const Location& where);
+
+/// Returns what TOML would make of a value that keeps its spelling: "1.1" for nodes.values.v=1.10. It returns
+/// nothing for any other setting.
+std::optional<std::string> respelled_by_toml(std::string_view key, std::string_view typed);
 
 /// Whether this place is in a setting, not in a file.
 bool is_setting(const Location& where);

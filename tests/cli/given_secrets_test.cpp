@@ -56,6 +56,41 @@ TEST_F(GivenSecret, IsNotComparedByAResumedSweep_WhichSaysSo) {
   EXPECT_THAT(sweep(), HasSubstr("does not keep the secret API_TOKEN"));
 }
 
+TEST_F(GivenSecret, IsNoSwitchAndNoKeyOfData_ButAPlainPasswordIsOne) {
+  here({"init", "--node=lone.toml", "--with=calm", "calm.toml", "--set=nodes.env.AUTH=optional",
+        "--set=nodes.env.partition_key=region", "--set=nodes.env.REDISCLI_AUTH=swordfish",
+        "--set=nodes.env.UNLOCK_KEY=sesame", "--set=nodes.command=sh lone.sh --routing-key orders.new"});
+  EXPECT_THAT(file("calm.toml"),
+              AllOf(HasSubstr("\"optional\""), HasSubstr("\"region\""), HasSubstr("orders.new"),
+                    HasSubstr("<secret:REDISCLI_AUTH>"), HasSubstr("<secret:UNLOCK_KEY>")));
+}
+
+TEST_F(GivenSecret, IsNoSwitch_SoASweepOfAnotherValueRefusesTheStore) {
+  const auto sweep = [&](const std::string& mode) {
+    return here({"sweep", "lone.toml", "--loss=0", "--repeat=1", "--set=nodes.env.AUTH=" + mode}).exit_code;
+  };
+  EXPECT_EQ(sweep("optional"), 0);
+  EXPECT_EQ(sweep("required"), 64);
+}
+
+TEST_F(GivenSecret, IsNamedBesideASavedFailure) {
+  EXPECT_THAT(here({"try", kSet, "--set=nodes.forbid=has.*made", "--only=calm", "lone.toml"}).err,
+              HasSubstr("set the environment variable API_TOKEN"));
+}
+
+TEST_F(GivenSecret, ThatWasASwitchStillContinuesItsNights) {
+  const auto night = [&](const std::string& seed) {
+    here({"try", "--set=nodes.env.AUTH=optional", "--only=calm", "--shard=1/1", "--seed=" + seed,
+          "--store=part" + seed + ".json", "lone.toml"});
+    return here({"merge", "part" + seed + ".json", "--nights=nights.json"});
+  };
+  ASSERT_EQ(night("1").exit_code, 0);
+  folder_.write("nights.json", scenario::Pattern("nodes.env.AUTH=optional")
+                                   .replaced(file("nights.json"), "'nodes.env.AUTH=<secret:AUTH>'"));
+  const Ended next = night("2");
+  EXPECT_EQ(next.exit_code, 0) << next.err;
+}
+
 TEST_F(GivenSecret, StaysOutOfNights_AlsoIfAnOldPartHasIt) {
   here({"try", kSet, "--set=nodes.forbid=has.*made", "--runs=1", "--shard=1/1", "--store=part.json",
         "lone.toml"});

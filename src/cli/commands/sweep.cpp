@@ -42,6 +42,7 @@
 #include "runner/worlds.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/reader.hpp"
+#include "scenario/settings.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -91,15 +92,48 @@ std::string unknown_program(const std::vector<Variant>& rows, const SweepOptions
   return fmt::format("; if the program has changed since, remove {} and start again", options.store);
 }
 
-/// Whether a sweep marks its store with kMarkOfPresets. A store that began without the mark goes on without.
-bool marks_presets(const SweepOptions& options, const std::vector<Variant>& rows) {
-  if (std::ranges::none_of(rows, questions::uses_preset, &Variant::scenario)) return false;
-  try {
-    return options.shards.shard || !std::filesystem::exists(options.store) ||
-           store::Store(options.store).plan().scenario.starts_with(kMarkOfPresets);
-  } catch (const InputError&) {
-    return true;  // the file is empty, or the sweep reports what is wrong with it
+/// Whether a sweep may put this mark into its store. A store that began without the mark goes on without.
+bool takes_mark(const SweepOptions& options, std::string_view mark) try {
+  return options.shards.shard || !std::filesystem::exists(options.store) ||
+         store::Store(options.store).plan().scenario.find(mark) != std::string::npos;
+} catch (const InputError&) {
+  return true;  // the file is empty, or the sweep reports what is wrong with it
+}
+
+/// Returns the settings of a row with the numbers that TOML would make of them.
+Settings respelled(Settings row) {
+  for (Setting& each : row)
+    each.value = scenario::respelled_by_toml(each.key, each.value).value_or(each.value);
+  return row;
+}
+
+bool depends_on_spelling(const Variant& row) { return respelled(row.settings) != row.settings; }
+
+std::string marks_for(const SweepOptions& options, const std::vector<Variant>& rows) {
+  std::string marks;
+  if (std::ranges::any_of(rows, questions::uses_preset, &Variant::scenario) &&
+      takes_mark(options, kMarkOfPresets))
+    marks += kMarkOfPresets;
+  if (std::ranges::any_of(rows, depends_on_spelling) && takes_mark(options, kMarkOfSpelling))
+    marks += kMarkOfSpelling;
+  return marks;
+}
+
+/// Gives the rows of a store without kMarkOfSpelling their earlier meaning. Returns a sentence on that.
+std::optional<std::string> keep_numbers_of(const store::Plan& plan, const SweepOptions& options,
+                                           std::vector<Variant>& rows) {
+  if (plan.scenario.find(kMarkOfSpelling) != std::string::npos) return {};
+  std::optional<std::string> told;
+  for (Variant& row : rows) {
+    if (!depends_on_spelling(row)) continue;
+    const Settings numbers = respelled(row.settings);
+    row.scenario = variants({options.path}, options.overrides, {numbers}).front().scenario;
+    told = fmt::format(
+        "This store reads varied values as numbers, so {} means {}. To pass on what you typed, sweep with "
+        "another --store.",
+        store::to_string(row.settings), store::to_string(numbers));
   }
+  return told;
 }
 
 store::Plan plan_of(const SweepOptions& options, const std::string& program,
@@ -107,8 +141,8 @@ store::Plan plan_of(const SweepOptions& options, const std::string& program,
   store::Plan plan{.program = program,
                    .command = scenario::concealed_options(command_of(options)),
                    .file = options.path,
-                   .scenario = std::string(marks_presets(options, rows) ? kMarkOfPresets : "") +
-                               checksum_of_programs(rows) + text_of_sweep(options.path, options.overrides),
+                   .scenario = marks_for(options, rows) + checksum_of_programs(rows) +
+                               text_of_sweep(options.path, options.overrides),
                    .repeat = options.repeat.value_or(1),
                    .rows = {}};
   std::set<Settings> seen;
@@ -303,12 +337,13 @@ int sweep(const SweepOptions& options, const std::string& program) {
   runner::catch_interrupts();
   if (options.shards.shard) return sweep_shard(options, rows, plan);
   store::Store store(options.store, plan);
+  const std::optional<std::string> of_numbers = keep_numbers_of(store.plan(), options, rows);
   for (Variant& row : rows) row.scenario.file = store.plan().file;
   options.rows.outputs.say_line(sweep_in_force(store.plan(), rows, options));
   if (store.finished() > 0)
     options.rows.outputs.say(fmt::format("{} of {} rows were measured before{}\n", store.finished(),
                                          rows.size(), unknown_program(rows, options)));
-  for (const auto& [name, value] : scenario::given_secrets())
+  for (const std::string& name : scenario::references_in(store.plan().scenario + plan.scenario))
     if (store.finished() > 0)
       options.rows.outputs.say_line(
           fmt::format("warning: the store does not keep the secret {}, so those rows may have had another "
@@ -316,9 +351,10 @@ int sweep(const SweepOptions& options, const std::string& program) {
                       name));
   for (const std::string& line : other_origins(store, program)) options.rows.outputs.say_line(line);
   const std::optional<std::string> told = keep_presets_of(store.plan(), rows);
-  if (told) options.rows.outputs.say_line(*told);
+  for (const std::optional<std::string>& line : {told, of_numbers})
+    if (line) options.rows.outputs.say_line(*line);
   if (options.shards.on_slurm && store.finished() < rows.size() &&
-      (told || !other_origins(store, program).empty()))
+      (told || of_numbers || !other_origins(store, program).empty()))
     throw InputError(options.store +
                      " is of another release; continue it without --on, or use another --store");
   if (has_rows_of_the_first_release(store))

@@ -228,6 +228,7 @@ measure::Effort keep_run(const std::string& folder, const std::string& toml, con
   files["result.json"] = report::to_json({masked_for(report::Reader::programs, result)});
   files["page.html"] = page_of(result, recorded);
   fill_own_folder(folder, std::move(files));
+  tell_of_given_secrets();
   if (!journal.is_whole)
     tell(fmt::format("{} has only the first {} MiB of messages, of logs, of packets and of the history\n",
                      folder, measure::Journal::kMostBytes >> 20));

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <mutex>
+#include <set>
 
 #include "cli/print.hpp"
 #include "scenario/given_secrets.hpp"
@@ -29,11 +30,13 @@ void note_secrets(const scenario::Scenario& scenario) {
 }
 
 void tell_of_given_secrets() {
+  static std::set<std::string> told;
   for (const auto& [name, value] : scenario::given_secrets())
-    tell(fmt::format(
-        "the secret {0} is not saved; give the same --set again, or set the environment variable "
-        "{0} for a scenario that has <secret:{0}>. If it is no secret, write it into the scenario\n",
-        name));
+    if (told.insert(name).second)
+      tell(fmt::format(
+          "the secret {0} is not saved; give the same --set again, or set the environment variable "
+          "{0} for a scenario that has <secret:{0}>. If it is no secret, write it into the scenario\n",
+          name));
 }
 
 const std::vector<std::string>& noted_secrets() { return secrets_of_command(); }

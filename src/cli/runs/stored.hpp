@@ -39,6 +39,9 @@ int show_store(const std::string& path, const RowOptions& options, const std::st
 /// The first line of a stored scenario if a row uses a preset. Stores of the earlier presets lack it.
 inline constexpr std::string_view kMarkOfPresets = "# presets have the protocol memberlist\n";
 
+/// Without this line in its scenario, a store's rows gave the nodes 1.1 for a varied value of 1.10.
+inline constexpr std::string_view kMarkOfSpelling = "# varied values keep their spelling\n";
+
 /// If the store began with the earlier presets, gives them to `rows`, and returns a sentence that says so.
 std::optional<std::string> keep_presets_of(const store::Plan& plan, std::vector<Variant>& rows);
 

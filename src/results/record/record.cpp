@@ -1,5 +1,6 @@
 #include "results/record/record.hpp"
 #include "scenario/given_secrets.hpp"
+#include "scenario/secrets.hpp"
 
 #include <fmt/format.h>
 
@@ -76,12 +77,19 @@ void join_example(Example& own, const Example& other) {
   if (rank_of(other) < rank_of(own)) own = other;
 }
 
+/// Release 0.10 also saved references in the place of some plain settings.
+bool are_same_options(const std::string& one, const std::string& other) {
+  return std::ranges::equal(scenario::printed_words(one), scenario::printed_words(other),
+                            scenario::differ_only_in_secrets, &scenario::PrintedWord::text,
+                            &scenario::PrintedWord::text);
+}
+
 }  // namespace
 
 std::string Identity::difference(const Identity& other) const {
   const std::string ours = scenario::concealed_options(options);
   const std::string theirs = scenario::concealed_options(other.options);
-  if (other.program != program || theirs != ours)
+  if (other.program != program || !are_same_options(ours, theirs))
     return fmt::format("it is of `try{} {}`, not of `try{} {}`", theirs, other.program, ours, program);
   if (other.shards != shards) return fmt::format("its search has {} shards, not {}", other.shards, shards);
   if (other.maker != maker) return fmt::format("it was made by {}, not by {}", other.maker, maker);
