@@ -185,9 +185,15 @@ class ChainLoader {
   /// A file wins over a known server, unless it is a program. A path may name the program of a known server.
   Table base_at(const fs::path& path, const Extension& extension) {
     std::error_code error;
-    // A test that was written into a pipe names its compose file as seen from the working folder.
-    if (!fs::exists(path, error) && fs::is_regular_file(extension.text, error) && is_yaml(extension.text))
+    // A test that release 0.10 wrote into a pipe names its compose file as seen from the working folder.
+    if (!fs::exists(path, error) && fs::is_regular_file(extension.text, error) && is_yaml(extension.text)) {
+      if (known_.tell != nullptr)
+        known_.tell(printable(fmt::format(
+            R"(warning: {} extends {}, which does not exist. Hearsay takes {} from the working folder instead. Correct the path in "extends".)",
+            extension.where.file, path.string(),
+            fs::absolute(extension.text, error).lexically_normal().string())));
       return load(extension.text, extension);
+    }
     if (known_.describe_server == nullptr || (fs::is_regular_file(path, error) && !is_program(path)))
       return load(path, extension);
     const bool is_name = extension.text.find('/') == std::string::npos;

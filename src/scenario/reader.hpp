@@ -46,7 +46,7 @@ struct Known {
   /// Scenario::caveats.
   std::vector<std::string> (*complete_images)(Table& tree, const Scenario& read) = nullptr;
 
-  /// Tells the user what in a compose file has no effect.
+  /// Tells the user about a compose file, such as what in it has no effect.
   void (*tell)(const std::string& sentence) = nullptr;
 };
 

@@ -32,10 +32,14 @@ TEST_F(ServersByName, ANameMeansTheServer_UnlessTheCommandIsComplete) {
   };
   const auto described = [&](const char* node) {
     return hearsay({"init", "--node", node, "-"},
-                   {.environment = {"PATH=" + folder_.path("")}, .folder = folder_.path("")});
+                   {.environment = {"PATH=" + folder_.path(""), "COLUMNS=1000"}, .folder = folder_.path("")});
   };
   for (const char* name : {"nats", "nats-server", "alertmanager"}) install(name);
   EXPECT_THAT(described("nats").out, ::testing::HasSubstr("\"nats-server "));
+  EXPECT_THAT(described("nats").err,
+              ::testing::AllOf(::testing::HasSubstr(folder_.path("nats-server.")),
+                               ::testing::HasSubstr(folder_.path("nats {port} {peers}"))));
+  EXPECT_EQ(described("nats-server").err.find("means the known server"), std::string::npos);
   EXPECT_THAT(described("nats {port} {peer}").err, ::testing::HasSubstr("listened on no port"));
   EXPECT_THAT(described("alertmanager").out, ::testing::HasSubstr("\"alertmanager --config"));
   install("prometheus-alertmanager");

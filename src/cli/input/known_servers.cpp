@@ -68,7 +68,14 @@ std::vector<std::string_view> known_servers() {
   return names;
 }
 
-bool is_common_name(std::string_view word) { return describing::program_called(word) != word; }
+std::optional<Namesake> namesake_of(const std::string& word) {
+  const std::string name = std::filesystem::path(word).filename();
+  const std::filesystem::path own = installed_file(word);
+  if (describing::program_called(name) == name || own.empty()) return {};
+  const KnownServer* const known = server_called(word);
+  if (known == nullptr) return {};
+  return Namesake{own, known->program, installed_file(program_to_start(*known, word))};
+}
 
 /// The user's path takes the place of the program's name, also where the program is its own client.
 std::optional<std::string> known_description(const std::string& command, bool needs_program) {

@@ -10,6 +10,7 @@
 #include "base/unicode.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/examples.hpp"
+#include "cli/input/images.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/load.hpp"
 #include "cli/input/notices.hpp"
@@ -29,13 +30,24 @@ bool names_a_description(const std::string& word) {
 
 bool is_installed(const std::string& program) { return !installed_file(program).empty(); }
 
+std::string notice_on(const Namesake& namesake, const std::string& word) {
+  const std::string own = shell_file(namesake.own);
+  return printable(fmt::format(
+      "{} means the known server {}, so Hearsay takes its own description of that{}. If {} is another "
+      "program, rename it, or give it its address: \"{} {{port}} {{peers}}\"",
+      word, namesake.server,
+      namesake.of_server.empty() ? "" : ", and starts " + shell_file(namesake.of_server), own, own));
+}
+
 /// A command that gives a node its address or its peers is complete, so it starts the program that it names.
 std::optional<std::string> text_of_known_server(const std::string& command) {
   static const scenario::Pattern placing(R"(\{(?:address|port|peer|first|nodes))");
   const std::string program = program_in(command).program;
-  const bool is_own = is_common_name(std::filesystem::path(program).filename().string()) &&
-                      is_installed(program) && placing.is_in(command);
-  return is_own ? std::nullopt : known_description(command);
+  if (const std::optional<Namesake> namesake = namesake_of(program)) {
+    if (placing.is_in(command)) return {};
+    tell_once(notice_on(*namesake, program));
+  }
+  return known_description(command);
 }
 
 questions::Subject subject_of_description(const scenario::Scenario& scenario) {

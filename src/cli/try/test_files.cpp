@@ -148,17 +148,18 @@ std::string TestFiles::text_of(const questions::Test& row, const std::filesystem
   std::string whole = questions::toml_of(row, subject_);
   if (!description_) return whole;
   const bool is_absolute = name_.starts_with('/');
-  // No relative path is right wherever a pipe may lead. But a copy of a compose file would pin today's
-  // images.
-  if (path.empty() && !is_absolute && name_.find_first_of("./") != std::string::npos &&
-      !scenario::has_containers(description_->programs))
+  // No relative path is right wherever a pipe may lead. A copy of containers would pin today's images, so
+  // their test gets an absolute path.
+  const bool is_lost_in_pipe = path.empty() && !is_absolute && name_.find_first_of("./") != std::string::npos;
+  if (is_lost_in_pipe && !scenario::has_containers(description_->programs))
     return whole + '\n' +
            as_comment(fmt::format("This test has a copy of the description of {}. If `init` gets the name of "
                                   "a file, the test follows later changes.",
                                   name_));
   const bool move_together =
       !path.empty() && (!is_absolute || (is_in_working_folder(name_) && is_in_working_folder(path)));
-  return as_comment(row.comment()) + line_of_extends(name_, move_together ? path : "") +
+  const std::string name = is_lost_in_pipe ? (std::filesystem::current_path() / name_).string() : name_;
+  return as_comment(row.comment()) + line_of_extends(name, move_together ? path : "") +
          questions::keys_beyond(*description_, {.rest = scenario::parse_toml(whole, row.name)},
                                 subject_.command);
 }
