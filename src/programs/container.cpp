@@ -54,6 +54,9 @@ host::Container settings_of(const scenario::Container& written, const images::Im
       .has_init = written.has_init};
   for (const std::vector<std::string>* more : {&image.environment, &written.environment})
     for (const std::string& variable : *more) host::set_variable(settings.environment, variable);
+  for (const std::string& name : written.unset)
+    std::erase_if(settings.environment,
+                  [&](const std::string& each) { return each.starts_with(name + '='); });
   if (const int signal =
           scenario::signal_named(written.stop_signal.empty() ? image.stop_signal : written.stop_signal))
     settings.stop_signal = signal;
@@ -128,7 +131,7 @@ void Container::fill(const scenario::Mount& mount, const fs::path& place,
   if (mount.text) {
     if (!(std::ofstream(place, std::ios::binary) << *mount.text << std::flush))
       throw CannotRun("its text cannot be written; is the disk full?");
-  } else if (!mount.is_temporary && fs::exists(source)) {
+  } else if (!mount.is_temporary && !mount.is_empty && fs::exists(source)) {
     copy_for_volume(source, place, bytes);
   } else {
     host::make_folders(folder.of_run(), place);

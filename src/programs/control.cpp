@@ -243,6 +243,7 @@ bool Control::has_exited(NodeId node, const Ending& ending) {
 void Control::go_down(NodeId node, const Departure& departure, bool has_exited) {
   const bool is_between_lives = orchestrator_.cancel_restart(node);
   if (!cluster_.runs(node) && !has_exited && !is_between_lives) return;
+  orchestrator_.forget_exits(node);
   const faults::Takedown& way = down_[node] = departure.way;
   NodeChange change = {.at = now(),
                        .node = node,

@@ -60,6 +60,9 @@ bool Orchestrator::supervises(NodeId node, const Ending& ending) const {
   const scenario::Server& server = cluster_.server(node);
   if (server.restart == scenario::Restart::never)
     return server.container && server.container->is_job.value_or(true) && ending.has_status(0);
+  if (const auto backoff = backoffs_.find(node);
+      server.most_restarts > 0 && backoff != backoffs_.end() && backoff->second.count >= server.most_restarts)
+    return ending.has_status(0);
   return ending.by != Ending::By::breach && !ending.is_crash() && !ending.could_not_start();
 }
 
@@ -71,6 +74,7 @@ bool Orchestrator::plan_restart(NodeId node, const Ending& ending) {
   Backoff& backoff = backoffs_[node];
   backoff.pause =
       cluster_.now() >= backoff.started + kMost ? kLeast : std::clamp(2 * backoff.pause, kLeast, kMost);
+  ++backoff.count;
   backoff.started = cluster_.now() + backoff.pause;
   restarts_[node] = {backoff.started, true};
   return true;

@@ -31,6 +31,9 @@ class Orchestrator {
   /// The program has had such an end. Returns whether it starts again.
   bool plan_restart(NodeId node, const Ending& ending);
 
+  /// A fault has taken the node down. As after `docker start`, the limit of its policy counts anew.
+  void forget_exits(NodeId node) { backoffs_[node].count = 0; }
+
   bool has_restarts() const { return !restarts_.empty(); }
   bool will_restart(NodeId node) const { return restarts_.contains(node); }
   /// Returns whether it would have.
@@ -65,6 +68,7 @@ class Orchestrator {
   struct Backoff {
     Duration pause = 0;
     Tick started = 0;
+    std::uint32_t count = 0;
   };
   std::map<NodeId, Backoff> backoffs_;
 };

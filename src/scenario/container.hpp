@@ -26,6 +26,7 @@ struct Mount {
   std::string from = {};                 ///< It begins as a copy of this real file or folder.
   std::optional<std::string> text = {};  ///< It is a file with this text.
   std::string shared = {};               ///< All mounts with this name show the same folder.
+  bool is_empty = false;                 ///< It begins without the files of the image.
   bool is_temporary = false;             ///< It is empty at each start.
   bool is_secret = false;                ///< Summaries mask its text.
 };
@@ -56,6 +57,7 @@ struct Container {
   std::optional<std::vector<std::string>> entrypoint = {};
   std::optional<std::vector<std::string>> arguments = {};
   std::vector<std::string> environment = {};  ///< Each has the form NAME=value, and no placeholders.
+  std::vector<std::string> unset = {};        ///< It lacks these variables of the image.
   std::string user = {};
   std::string folder = {};
   std::string stop_signal = {};
@@ -71,7 +73,7 @@ struct Container {
   std::string cluster = {};     ///< See `cluster_of`.
 };
 
-/// Returns the number of a signal such as "SIGTERM", "TERM" or "15". It is 0 for any other text.
+/// Returns the number of a signal such as "SIGTERM", "term", "RTMIN+3" or "15". It is 0 for any other text.
 int signal_named(std::string_view name);
 
 }  // namespace hearsay::scenario

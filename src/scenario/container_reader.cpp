@@ -9,9 +9,11 @@
 #include <cstring>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <set>
 
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "scenario/declared/containers.hpp"
 #include "scenario/declared/nodes.hpp"
@@ -42,6 +44,7 @@ Mount read_mount(Node& node, std::vector<Problem>& problems) {
   fields.read(keys.from, mount.from);
   fields.read(keys.text, mount.text);
   fields.read(keys.shared, mount.shared);
+  fields.read(keys.empty, mount.is_empty);
   fields.read(keys.temporary, mount.is_temporary);
   fields.read(keys.secret, mount.is_secret);
   fields.finish();
@@ -97,14 +100,20 @@ bool waits_in_a_circle(const Programs& programs, const std::string& name, std::v
 int signal_named(std::string_view name) {
   if (const std::optional<int> number = parse_number<int>(name))
     return *number > 0 && *number < NSIG ? *number : 0;
-  if (name.starts_with("SIG")) name.remove_prefix(3);
-  constexpr std::string_view kRealTime = "RTMIN+";
-  if (name.starts_with(kRealTime))
-    return signal_named(
-        std::to_string(SIGRTMIN + parse_number<std::uint8_t>(name.substr(kRealTime.size())).value_or(NSIG)));
-  for (int number = 1; number < SIGRTMIN; ++number)
-    if (const char* const own = sigabbrev_np(number); own != nullptr && name == own) return number;
-  return 0;
+  static const std::map<std::string, int> numbers = [] {
+    std::map<std::string, int> all = {
+        {"cld", SIGCHLD}, {"io", SIGIO}, {"iot", SIGABRT}, {"rtmin", SIGRTMIN}, {"rtmax", SIGRTMAX}};
+    for (int number = 1; number < SIGRTMIN; ++number)
+      if (const char* const own = sigabbrev_np(number)) all[lower_case(own)] = number;
+    for (int step = 0; step <= SIGRTMAX - SIGRTMIN; ++step) {
+      all[fmt::format("rtmin+{}", step)] = SIGRTMIN + step;
+      all[fmt::format("rtmax-{}", step)] = SIGRTMAX - step;
+    }
+    return all;
+  }();
+  const std::string lower = lower_case(name);
+  const auto found = numbers.find(lower.substr(lower.starts_with("sig") ? 3 : 0));
+  return found == numbers.end() ? 0 : found->second;
 }
 
 ValueType<std::string> literal_text() {
@@ -172,6 +181,7 @@ std::optional<Container> read_container(Fields& nodes, std::vector<Problem>& pro
   Fields fields(*table, member->node.where, " in \"container\"", problems);
   fields.read(keys.entrypoint, container.entrypoint);
   fields.read(keys.args, container.arguments);
+  fields.read(keys.unset, container.unset);
   fields.read(keys.user, container.user);
   fields.read(keys.working_dir, container.folder);
   fields.read(keys.stop_signal, container.stop_signal);

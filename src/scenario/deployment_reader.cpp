@@ -10,6 +10,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "base/units.hpp"
 #include "scenario/declared/nodes.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
@@ -17,6 +18,12 @@
 
 namespace hearsay::scenario {
 namespace {
+
+std::optional<std::uint32_t> limit_in_policy(std::string_view policy) {
+  constexpr std::string_view kLimited = "on-failure:";
+  return policy.starts_with(kLimited) ? parse_number<std::uint32_t>(policy.substr(kLimited.size()))
+                                      : std::nullopt;
+}
 
 constexpr std::string_view kADomainName =
     R"(a name that DNS allows, such as "db-1.local": letters, digits, - and _, at most 63 between two dots)";
@@ -144,6 +151,18 @@ std::optional<Subnet> subnet_in(std::string_view text) {
 }
 
 /// Compose files also use public networks, so the table allows them. No packet leaves the virtual network.
+ValueType<std::string> restart_policy() {
+  const std::string allowed =
+      R"("no", "on-failure", "always", "unless-stopped", or a limit such as "on-failure:3")";
+  return {allowed, [allowed](const Node& node) -> Reading<std::string> {
+            if (const Text* const text = node.as<Text>(); text != nullptr && limit_in_policy(text->text))
+              return {text->text};
+            const Reading<std::string> plain =
+                choice({"no", "on-failure", "always", "unless-stopped"}).read(node);
+            return plain.value ? plain : Reading<std::string>{{}, mismatch(allowed, node)};
+          }};
+}
+
 ValueType<Subnet> private_subnet() {
   const std::string allowed =
       R"(a private network of IPv4 with a prefix of at most 30 bits, such as "10.0.0.0/24"; or any network without its first addresses, such as { network = "10.0.0.0/24", skip = 1 })";
@@ -204,9 +223,10 @@ void read_deployment(Fields& fields, Server& server) {
   fields.read(keys.after, server.after);
   std::string restart = "no";
   fields.read(keys.restart, restart);
-  server.restart = restart == "no"           ? Restart::never
-                   : restart == "on-failure" ? Restart::on_failure
-                                             : Restart::always;
+  server.restart = restart == "no"                     ? Restart::never
+                   : restart.starts_with("on-failure") ? Restart::on_failure
+                                                       : Restart::always;
+  server.most_restarts = limit_in_policy(restart).value_or(0);
   std::vector<std::string> paths;
   fields.read(keys.private_paths, paths);
   std::ranges::sort(paths);

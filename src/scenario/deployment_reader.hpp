@@ -19,6 +19,9 @@ ValueType<std::string> private_path();
 
 ValueType<Subnet> private_subnet();
 
+/// A policy as Docker writes it, such as "always" or "on-failure:3".
+ValueType<std::string> restart_policy();
+
 /// Reads a network of IPv4 with a prefix of 8 to 30 bits, whose addresses machines can have.
 std::optional<Subnet> subnet_in(std::string_view text);
 

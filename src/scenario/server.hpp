@@ -124,6 +124,7 @@ struct Server {
   std::vector<std::string> private_paths = {};
   std::vector<std::string> after = {};  ///< the groups that must be ready before its first start
   Restart restart = Restart::never;
+  std::uint32_t most_restarts = 0;  ///< by that policy, since a fault last took the node down; 0: any number
   std::optional<Container> container = {};
 };
 

@@ -110,6 +110,24 @@ services:
   a: { <<: *base, environment: { A: 1.10, B: 010, C: 0x1F, D: 1e3, E: True, F: 1_000, G: +1 } }
   b: { <<: *base, environment: { A: "1.10", B: '010', C: !!str 0x1F, D: 1.5, E: -3 } }
 """},
+    "texts": {
+        ".env": "RELEASE=1.10\nCOMMIT=0123456\nMASK=0xff\nDEBUG=True\n",
+        "own.env": "SEED=${CLUSTER}.local\nPREFIX='a\\\\'\nNEXT='b'\nLATER=${CLUSTER}\n",
+        "compose.yaml": """
+services:
+  a:
+    <<: *base
+    environment:
+      A: ${RELEASE}
+      B: $COMMIT
+      C: ${MASK}
+      D: ${DEBUG}
+      E: ${UNSET:-010}
+  b: { <<: *base, env_file: own.env, environment: { CLUSTER: blue, NEXT: } }
+  c: { <<: *base, image: ../mode.tar, environment: [MODE] }
+  d: { <<: *base, restart: "on-failure:2", stop_signal: sigrtmin, volumes: ['../show:/show:ro,z', 'data:/data:nocopy'] }
+volumes: { data: {} }
+"""},
     "commands": {"compose.yaml": r"""
 services:
   a:
@@ -204,7 +222,10 @@ def main(hearsay: str, compose: str) -> int:
     failed = 0
     with tempfile.TemporaryDirectory() as temporary:
         top = Path(temporary)
-        subprocess.run([sys.executable, Path(__file__).with_name("image.py"), top / "busybox.tar"], check=True)
+        script = Path(__file__).with_name("image.py")
+        subprocess.run([sys.executable, script, top / "busybox.tar"], check=True)
+        # The service with this image takes the variable away.
+        subprocess.run([sys.executable, script, top / "mode.tar", 'config={"Env": ["PATH=/bin", "MODE=x"]}'], check=True)
         (top / "show").write_text(SHOW)
         (top / "show").chmod(0o755)
         for name, files in CASES.items():

@@ -8,6 +8,7 @@ adds a link to PATH with files below it. "adds=FILE" puts a program into /bin, w
 "bare" leaves out all else. "layered"
 adds a hard link, and a folder that a later layer replaces. "config=JSON" sets keys of the configuration. With "folder",
 FILE is the folder that skopeo writes. "odd" adds a layer that has a hard link to a device, and no padding at its end.
+With "index", FILE is an OCI archive that also lists a newer variant, and a document that is no image.
 """
 import hashlib
 import io
@@ -83,6 +84,20 @@ def write_folder(folder: Path, config: bytes, layers: list[bytes]) -> None:
     (folder / "manifest.json").write_text(json.dumps(manifest))
 
 
+def write_index(file: Path, config: bytes, layers: list[bytes]) -> None:
+    blobs: Entries = {}
+
+    def stored(blob: bytes) -> dict[str, object]:
+        digits = hashlib.sha256(blob).hexdigest()
+        blobs["blobs/sha256/" + digits] = blob
+        return {"digest": "sha256:" + digits}
+
+    manifest = json.dumps({"config": stored(config), "layers": [stored(layer) for layer in layers]}).encode()
+    entries = [stored(b"{}") | {"platform": {"variant": "v9"}}, stored(b"<notes/>") | {"mediaType": "application/xml"},
+               stored(manifest)]
+    file.write_bytes(tar_of(blobs | {"index.json": json.dumps({"manifests": entries}).encode()}))
+
+
 def main(file: str, quirks: list[str]) -> None:
     layers = [tar_of(entries) for entries in layers_for(quirks)]
     if "odd" in quirks:
@@ -103,6 +118,8 @@ def main(file: str, quirks: list[str]) -> None:
         layers[0] = layers[0].replace(b"shipped", b"spoiled")
     if "folder" in quirks:
         return write_folder(Path(file), config, layers)
+    if "index" in quirks:
+        return write_index(Path(file), config, layers)
     name = hashlib.sha256(config).hexdigest() + ".json"
     parts: Entries = {f"{number}/layer.tar": layer for number, layer in enumerate(layers)}
     manifest = json.dumps([{"Config": name, "Layers": list(parts)}]).encode()

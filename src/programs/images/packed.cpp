@@ -77,19 +77,31 @@ class PackedFiles {
     throw CannotRun(fmt::format("the file has {} images; save each to a file of its own", count));
   }
 
+  /// An index may also list other documents.
+  static bool leads_to_image(const nlohmann::json& entry) {
+    const std::string type = entry.value("mediaType", "");
+    return type.empty() || type.starts_with("application/vnd.docker.distribution.manifest.") ||
+           type == "application/vnd.oci.image.manifest.v1+json" ||
+           type == "application/vnd.oci.image.index.v1+json";
+  }
+
+  /// Of several variants for this processor, the oldest one runs everywhere.
   static nlohmann::json own_entry_of(const nlohmann::json& index) {
-    std::vector<nlohmann::json> own;
+    std::map<std::string, std::vector<nlohmann::json>> variants;
     std::vector<std::string> others;
     for (const nlohmann::json& entry : index) {
+      if (!leads_to_image(entry)) continue;
       const nlohmann::json platform = entry.value("platform", nlohmann::json::object());
       const std::string architecture = platform.value("architecture", own_architecture());
       const std::string system = platform.value("os", "linux");
       if (architecture != own_architecture() || system != "linux")
         others.push_back(system == "linux" ? architecture : fmt::format("{}/{}", system, architecture));
-      else if (is_digest(entry.at("digest").get<std::string>()) &&
-               (own.empty() || own[0].at("digest") != entry.at("digest")))
-        own.push_back(entry);
+      else if (is_digest(entry.at("digest").get<std::string>()))
+        if (auto& same = variants[platform.value("variant", "")];
+            same.empty() || same[0].at("digest") != entry.at("digest"))
+          same.push_back(entry);
     }
+    const auto own = variants.empty() ? std::vector<nlohmann::json>() : variants.begin()->second;
     if (own.empty() && !others.empty())
       throw CannotRun(fmt::format("it is built for {}, but this machine is {}", fmt::join(others, ", "),
                                   own_architecture()));

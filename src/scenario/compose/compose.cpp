@@ -101,13 +101,13 @@ class Translation {
   void add(const Yaml& service) {
     if (!is_wanted(service) || replicas_of(service) == 0) return;
     check_keys_of(service, ignored_);
-    services_.push_back({&service, nodes_, replicas_of(service), mounts_of(service, project_)});
+    services_.push_back({&service, nodes_, replicas_of(service), mounts_of(service, project_, ignored_)});
     nodes_ += services_.back().count;
     if (nodes_ > kMostProcesses)
       fail(service.where, fmt::format("at most {} containers are possible", kMostProcesses));
     for (const ServiceMount& mount : services_.back().mounts) users_[mount.source] += services_.back().count;
-    if (std::ranges::any_of(services_.back().mounts, &ServiceMount::is_read_only))
-      ignored_.insert(":ro of volumes");
+    for (const std::string& network : networks_of(service))
+      note_unread(project_["networks"][network], "networks", {"name", "external", "ipam"}, ignored_);
   }
 
   const Service* find(std::string_view name) const {

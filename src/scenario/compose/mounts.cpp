@@ -29,26 +29,55 @@ ServiceMount bind_mount(const std::string& source, const std::string& target, co
   return mount;
 }
 
-ServiceMount volume_of(const Yaml& entry, const Project& project) {
-  std::string source = entry["source"].text;
-  std::string target = entry["target"].text;
-  std::string type = entry["type"].text;
-  if (entry.is != Yaml::Is::map) {
-    const std::size_t colon = text_of(entry).find(':');
-    const bool has_source = colon != std::string::npos && entry.text.substr(colon).starts_with(":/");
-    source = has_source ? entry.text.substr(0, colon) : "";
-    target = entry.text.substr(has_source ? colon + 1 : 0);
-    target = target.substr(0, target.find(':'));
-    type = source.find_first_of("./~") == 0 ? "bind" : "volume";
-  }
+/// An entry of "volumes", in its short form or its long one.
+struct Volume {
+  std::string type;
+  std::string source;
+  std::string target;
+  bool is_empty = false;
+};
+
+Volume short_volume(const std::string& text, std::set<std::string>& ignored) {
+  static const Pattern option("[^:,]+");
+  const std::size_t colon = text.find(':');
+  const bool has_source = colon != std::string::npos && text.substr(colon).starts_with(":/");
+  const std::string rest = text.substr(has_source ? colon + 1 : 0);
+  Volume volume = {.type = has_source && text.find_first_of("./~") == 0 ? "bind" : "volume",
+                   .source = has_source ? text.substr(0, colon) : "",
+                   .target = rest.substr(0, rest.find(':'))};
+  for (const std::string_view each : option.all_in(std::string_view(rest).substr(volume.target.size())))
+    if (each == "nocopy")
+      volume.is_empty = true;
+    else if (each != "rw")
+      ignored.insert(fmt::format(":{} of volumes", each));
+  return volume;
+}
+
+Volume long_volume(const Yaml& entry, std::set<std::string>& ignored) {
+  note_unread(entry, "volumes", {"type", "source", "target", "read_only", "volume", "bind", "tmpfs"},
+              ignored);
+  note_unread(entry["volume"], "volumes.volume", {"nocopy"}, ignored);
+  note_unread(entry["bind"], "volumes.bind",
+              {is_true(entry["bind"]["create_host_path"]) ? "create_host_path" : ""}, ignored);
+  note_unread(entry["tmpfs"], "volumes.tmpfs", {}, ignored);
+  if (is_true(entry["read_only"])) ignored.insert(":ro of volumes");
+  return {entry["type"].text, entry["source"].text, entry["target"].text, is_true(entry["volume"]["nocopy"])};
+}
+
+ServiceMount volume_of(const Yaml& entry, const Project& project, std::set<std::string>& ignored) {
+  const auto [type, source, target, is_empty] =
+      entry.is == Yaml::Is::map ? long_volume(entry, ignored) : short_volume(text_of(entry), ignored);
   if (type == "bind") return bind_mount(source, target, entry.where, project);
   ServiceMount mount = mount_at(target, entry.where);
   if (type == "tmpfs") return {mount.written.set("temporary", true, entry.where)};
   if (type != "volume" || entry["volume"]["subpath"])
     fail(entry.where, R"(a volume must have the type "volume", "bind" or "tmpfs", and no "subpath")");
-  const Yaml& options = project["volumes"][source]["driver_opts"];
+  const Yaml& declared = project["volumes"][source];
+  const Yaml& options = declared["driver_opts"];
   if (options["o"].text.find("bind") != std::string::npos)
     return bind_mount(options["device"].text, target, entry.where, project);
+  note_unread(declared, "volumes", {"name"}, ignored);
+  if (is_empty) mount.written.set("empty", true, entry.where);
   mount.source = source;
   return mount;
 }
@@ -76,15 +105,18 @@ ServiceMount given_file(const Yaml& entry, const std::string& kind, const fs::pa
 
 }  // namespace
 
-std::vector<ServiceMount> mounts_of(const Yaml& service, const Project& project) {
+std::vector<ServiceMount> mounts_of(const Yaml& service, const Project& project,
+                                    std::set<std::string>& ignored) {
   std::vector<ServiceMount> all;
-  static const Pattern read_only("[:,]ro(?:,|$)");
-  for (const Yaml& entry : list_of(service["volumes"]))
-    all.emplace_back(volume_of(entry, project)).is_read_only =
-        read_only.is_in(entry.text) || is_true(entry["read_only"]);
-  for (const Yaml& entry : list_of(service["tmpfs"]))
-    all.push_back({mount_at(text_of(entry).substr(0, entry.text.find(':')), entry.where)
-                       .written.set("temporary", true, entry.where)});
+  for (const Yaml& entry : list_of(service["volumes"])) all.push_back(volume_of(entry, project, ignored));
+  for (const Yaml& entry : list_of(service["tmpfs"])) {
+    const std::size_t colon = text_of(entry).find(':');
+    if (colon != std::string::npos) ignored.insert("the options of tmpfs");
+    all.push_back(
+        {mount_at(entry.text.substr(0, colon), entry.where).written.set("temporary", true, entry.where)});
+  }
+  for (const char* const kind : {"configs", "secrets"})
+    for (const Yaml& entry : list_of(service[kind])) note_unread(entry, kind, {"source", "target"}, ignored);
   for (const Yaml& entry : list_of(service["configs"]))
     all.push_back(given_file(entry, "configs", "/", project));
   for (const Yaml& entry : list_of(service["secrets"]))

@@ -2,6 +2,7 @@
 
 // The volumes, tmpfs, configs and secrets of a service.
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -12,10 +13,10 @@ namespace hearsay::scenario::compose {
 struct ServiceMount {
   Table written;
   std::string source = {};  ///< It names a folder that other containers may have, too. It may be empty.
-  bool is_read_only = false;
 };
 
-/// Throws InputError.
-std::vector<ServiceMount> mounts_of(const Yaml& service, const Project& project);
+/// Adds the options that it does not follow to `ignored`. Throws InputError.
+std::vector<ServiceMount> mounts_of(const Yaml& service, const Project& project,
+                                    std::set<std::string>& ignored);
 
 }  // namespace hearsay::scenario::compose

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <utility>
 
@@ -40,6 +41,7 @@ Project::Project(const std::string& text, const std::filesystem::path& path, Rea
 
 void Project::interpolate(Yaml& value) {
   constexpr std::size_t kMostBytes = 16 << 20;
+  value.is_plain &= value.text.find('$') == std::string::npos;
   value.text = interpolated(
       value.text, [this](const std::string& name) { return variable(name); }, value.where, unset_);
   bytes_ += value.text.size();
@@ -79,6 +81,13 @@ bool is_true(const Yaml& value) {
   static const Pattern no("(?i)^(?:false|no|n|off)$");
   if (value && !yes.is_in(value.text) && !no.is_in(value.text)) refuse_form(value, "true or false");
   return yes.is_in(value.text);
+}
+
+void note_unread(const Yaml& map, std::string_view prefix, std::initializer_list<std::string_view> read,
+                 std::set<std::string>& ignored) {
+  for (const Yaml& entry : map.items)
+    if (map.is == Yaml::Is::map && !entry.key.starts_with("x-") && std::ranges::count(read, entry.key) == 0)
+      ignored.insert(fmt::format("{}.{}", prefix, entry.key));
 }
 
 std::vector<Yaml> list_of(const Yaml& value) {

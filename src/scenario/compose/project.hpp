@@ -4,9 +4,11 @@
 
 #include <filesystem>
 #include <functional>
+#include <initializer_list>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "scenario/compose/variables.hpp"
@@ -55,6 +57,10 @@ class Project {
 // Each of these throws InputError if the value has another form.
 const std::string& text_of(const Yaml& value);
 bool is_true(const Yaml& value);
+
+/// Adds "PREFIX.KEY" to `ignored` for each key of a map that Hearsay does not read.
+void note_unread(const Yaml& map, std::string_view prefix, std::initializer_list<std::string_view> read,
+                 std::set<std::string>& ignored);
 
 /// A single value counts as a list of one, and a null as an empty one.
 std::vector<Yaml> list_of(const Yaml& value);

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
@@ -35,11 +36,26 @@ std::string value_of_variable(const Yaml& entry) {
   return std::to_string(std::stoll(text, nullptr, 0));
 }
 
-/// Later files win over earlier ones, and `environment` wins over all. A name alone takes the caller's value.
-Table environment_of(const Yaml& service, const Project& project) {
+/// A name alone takes the caller's value. It has none if the caller has none.
+using OwnVariables = std::map<std::string, std::optional<std::string>>;
+OwnVariables own_variables_of(const Yaml& service, const Project& project) {
+  OwnVariables all;
+  for (const Yaml& entry : entries_of(service["environment"])) {
+    const std::size_t sign = entry ? std::string::npos : entry.key.find('=');
+    all[entry.key.substr(0, sign)] = entry                       ? value_of_variable(entry)
+                                     : sign != std::string::npos ? entry.key.substr(sign + 1)
+                                                                 : project.variable(entry.key);
+  }
+  return all;
+}
+
+/// Later files win over earlier ones. A line may use the variables of the caller, of the service, and of
+/// earlier lines, in this order.
+Variables variables_in_files_of(const Yaml& service, const OwnVariables& own, const Project& project) {
   Variables all;
   const Lookup lookup = [&](const std::string& name) {
-    const std::optional<std::string> value = project.variable(name);
+    std::optional<std::string> value = project.variable(name);
+    if (!value && own.contains(name)) value = own.at(name);
     return value || !all.contains(name) ? value : all.at(name);
   };
   std::vector<std::string> sources = {kFromEnvironment, project.path_of(".env")};
@@ -55,28 +71,45 @@ Table environment_of(const Yaml& service, const Project& project) {
       project.note_outer({name, value, sources});
     }
   }
-  for (const Yaml& entry : entries_of(service["environment"])) {
-    const std::size_t sign = entry ? std::string::npos : entry.key.find('=');
-    const std::optional<std::string> value = entry                       ? value_of_variable(entry)
-                                             : sign != std::string::npos ? entry.key.substr(sign + 1)
-                                                                         : project.variable(entry.key);
-    value ? static_cast<void>(all[entry.key.substr(0, sign)] = *value)
-          : static_cast<void>(all.erase(entry.key));
-  }
-  Table written;
-  for (const auto& [name, value] : all) written.set_text(name, value, service.where);
-  return written;
+  return all;
+}
+
+/// `environment` wins over the files. A name without a value also takes the variable of the image away.
+void add_environment(const Yaml& service, const Project& project, Table& container) {
+  const OwnVariables own = own_variables_of(service, project);
+  Table set;
+  Array unset;
+  for (const auto& [name, value] : variables_in_files_of(service, own, project))
+    if (!own.contains(name)) set.set_text(name, value, service.where);
+  for (const auto& [name, value] : own)
+    if (value)
+      set.set_text(name, *value, service.where);
+    else
+      unset.push_back({service.where, Text{name, service.where}});
+  if (!set.members.empty()) container.set("env", std::move(set), service.where);
+  if (!unset.empty()) container.set("unset", std::move(unset), service.where);
 }
 
 std::string restart_policy_of(const Yaml& service) {
   const Yaml& policy = service["deploy"]["restart_policy"];
-  if (!policy)
-    return service["restart"].text == "false"
-               ? "no"
-               : service["restart"].text.substr(0, service["restart"].text.find(':'));
+  if (!policy) return service["restart"].text == "false" ? "no" : service["restart"].text;
+  const Yaml& most = policy["max_attempts"];
   return policy["condition"].text == "none"         ? "no"
-         : policy["condition"].text == "on-failure" ? "on-failure"
+         : policy["condition"].text == "on-failure" ? "on-failure" + (most ? ':' + text_of(most) : "")
                                                     : "always";
+}
+
+/// Lists the parts of the keys that Hearsay reads only in part.
+void note_unread_parts(const Yaml& service, std::set<std::string>& ignored) {
+  note_unread(service["deploy"], "deploy", {"replicas", "restart_policy"}, ignored);
+  const Yaml& policy = service["deploy"]["restart_policy"];
+  note_unread(policy, "deploy.restart_policy",
+              {"condition", policy["condition"].text == "on-failure" ? "max_attempts" : ""}, ignored);
+  note_unread(service["healthcheck"], "healthcheck", {"test", "disable"}, ignored);
+  for (const Yaml& entry : service["depends_on"].items)
+    note_unread(entry, "depends_on", {"condition", is_true(entry["required"]) ? "required" : ""}, ignored);
+  for (const Yaml& entry : service["networks"].items)
+    note_unread(entry, "networks", {"aliases", "ipv4_address"}, ignored);
 }
 
 std::string literal_word(const std::string& word) {
@@ -116,8 +149,7 @@ void check_keys_of(const Yaml& service, std::set<std::string>& ignored) {
                            : fmt::format("Remove the key, or leave the service out: a description "
                                          "that extends this file takes services.{} = false",
                                          service.key)));
-  for (const Yaml& entry : service["deploy"].items)
-    if (entry.key != "replicas" && entry.key != "restart_policy") ignored.insert("deploy." + entry.key);
+  note_unread_parts(service, ignored);
 }
 
 /// A file with an image lies beside the compose file, as any other file that it names.
@@ -173,8 +205,7 @@ Table container_of_service(const Yaml& service, const Project& project) {
     if (const Yaml& value = service[theirs]; value && !text_of(value).empty())
       container.set_text(ours, value.text, value.where);
   if (is_true(service["init"])) container.set("init", true, service["init"].where);
-  if (Table environment = environment_of(service, project); !environment.members.empty())
-    container.set("env", std::move(environment), service.where);
+  add_environment(service, project, container);
   return container;
 }
 

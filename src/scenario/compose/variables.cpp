@@ -75,6 +75,8 @@ std::string take_quoted(std::string_view& text, const Location& where) {
     if (const std::size_t escape = kEscaped.find(next); mark == '"' && escape != std::string_view::npos) {
       value += kMeant.at(escape);
       ++at;
+    } else if (next == '\\') {
+      value += text.substr(at++, 2);
     } else {
       value += text[next == mark ? ++at : at];
     }

@@ -20,7 +20,7 @@ struct Yaml {
   std::string key = {};          ///< An entry of a map has one.
   std::string text = {};         ///< A scalar has one.
   std::vector<Yaml> items = {};  ///< They are in the order of the file.
-  bool is_plain = false;         ///< A scalar has neither quotes nor a tag.
+  bool is_plain = false;         ///< A scalar has no quotes, no tag and no variable.
 
   /// Returns a null if this is no map, or lacks the key.
   const Yaml& operator[](std::string_view name) const;

@@ -27,6 +27,8 @@ struct ContainerKeys : KeysOfTable {
   DeclaredKey env =
       add("env", "a table of strings, numbers and booleans, such as { LEVEL = \"debug\", WORKERS = 2 }",
           {"variables without placeholders, besides those of the image", "none"});
+  TypedKey<std::vector<std::string>> unset =
+      add("unset", literal_words(), {"the variables of the image that the container lacks", "none"});
   TypedKey<std::string> user =
       add("user", plain_text("1000:1000"), {"the user, and after a colon the group", "that of the image"});
   TypedKey<std::string> working_dir =
@@ -92,6 +94,7 @@ struct MountKeys : KeysOfTable {
   TypedKey<std::string> shared =
       add("shared", plain_text("data"),
           {"all mounts with this name show the same folder, which a power loss does not affect", "none"});
+  TypedKey<bool> empty = add("empty", yes_or_no(), {"it begins without the files of the image", "false"});
   TypedKey<bool> temporary = add("temporary", yes_or_no(), {"it is empty at each start", "false"});
   TypedKey<bool> secret =
       add("secret", yes_or_no(), {"summaries mask the text of this file", "true below /run/secrets"});

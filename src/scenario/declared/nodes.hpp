@@ -273,7 +273,7 @@ struct NodesKeys : KeysOfTable {
            .is_of_servers = true,
            .may_differ = true});
   TypedKey<std::string> restart =
-      add("restart", choice({"no", "on-failure", "always", "unless-stopped"}),
+      add("restart", restart_policy(),
           {.meaning = "a supervisor starts a server again that has exited; a fatal signal still fails",
            .fallback = "no",
            .is_of_servers = true,
