@@ -6,6 +6,8 @@
 #include <unistd.h>
 
 #include <sys/file.h>
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -27,6 +29,15 @@ fs::path end_of_links(fs::path path) {
   for (int links = 0; links < kMostLinks && fs::is_symlink(path, error); ++links)
     path = path.parent_path() / fs::read_symlink(path, error);
   return path;
+}
+
+bool write_all(int descriptor, std::string_view text) {
+  while (!text.empty()) {
+    const ssize_t written = ::write(descriptor, text.data(), text.size());
+    if (written < 0 && errno != EINTR) return false;
+    if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
+  }
+  return true;
 }
 
 /// A new file that replaces another one when it is complete, and is removed otherwise. If the file system
@@ -58,24 +69,15 @@ class Replacement {
   bool take(std::string_view text) {
     struct stat old = {};
     const bool is_new = stat(target_.c_str(), &old) != 0;
-    const bool taken = write_all(text) && (is_new || fchmod(descriptor_, old.st_mode & 0777U) == 0) &&
-                       fsync(descriptor_) == 0 && has_name() &&
-                       std::rename(name_.c_str(), target_.c_str()) == 0;
+    const bool taken = write_all(descriptor_, text) &&
+                       (is_new || fchmod(descriptor_, old.st_mode & 0777U) == 0) && fsync(descriptor_) == 0 &&
+                       has_name() && std::rename(name_.c_str(), target_.c_str()) == 0;
     if (taken) name_.clear();
     if (taken && !is_new) keep_owner(old);
     return taken;
   }
 
  private:
-  bool write_all(std::string_view text) const {
-    while (!text.empty()) {
-      const ssize_t written = ::write(descriptor_, text.data(), text.size());
-      if (written < 0 && errno != EINTR) return false;
-      if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
-    }
-    return true;
-  }
-
   /// Only root may set the owner, but each member may set the group.
   void keep_owner(const struct stat& old) const {
     if (fchown(descriptor_, old.st_uid, old.st_gid) != 0)
@@ -116,22 +118,38 @@ class Replacement {
   int descriptor_ = -1;
 };
 
-}  // namespace
-
-std::error_code try_replace_file(const std::string& path, std::string_view text) {
-  Replacement replacement(path);
-  if (replacement.error()) return replacement.error();
-  return replacement.take(text) ? std::error_code() : last_error();
+/// A file that is mounted into a container, or is in another user's folder, can be written but not replaced.
+bool allows_overwriting(const std::string& path, std::error_code of_replacing) {
+  return std::ranges::count(std::array{EBUSY, EACCES, EPERM, EROFS}, of_replacing.value()) > 0 &&
+         access(path.c_str(), W_OK) == 0;
 }
 
+/// Reserves the space first, so that a full disk leaves the old text.
+std::error_code overwrite(const std::string& path, std::string_view text) {
+  const int descriptor = open(path.c_str(), O_WRONLY | O_CLOEXEC);
+  if (descriptor < 0) return last_error();
+  const auto size = static_cast<off_t>(text.size());
+  const bool has_room =
+      fallocate(descriptor, FALLOC_FL_KEEP_SIZE, 0, size) == 0 || (errno != ENOSPC && errno != EDQUOT);
+  const bool is_written = has_room && write_all(descriptor, text) && ftruncate(descriptor, size) == 0;
+  const std::error_code error = is_written ? std::error_code() : last_error();
+  close(descriptor);
+  return error;
+}
+
+}  // namespace
+
 std::string replace_file(const std::string& path, std::string_view text) {
-  const std::error_code error = try_replace_file(path, text);
+  Replacement replacement(path);
+  std::error_code error = replacement.error();
+  if (!error && !replacement.take(text)) error = last_error();
+  if (allows_overwriting(path, error)) error = overwrite(path, text);
   return error ? error.message() : "";
 }
 
 std::string why_not_replaceable(const std::string& path) {
   const std::error_code error = Replacement(path).error();
-  return error ? error.message() : "";
+  return error && !allows_overwriting(path, error) ? error.message() : "";
 }
 
 FolderLock::FolderLock(const std::string& path) {

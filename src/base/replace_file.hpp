@@ -2,17 +2,14 @@
 
 #include <string>
 #include <string_view>
-#include <system_error>
 
 namespace hearsay {
 
 /// Replaces the file at `path`. Whatever happens, the file has either all of the old text or all of the new
-/// text. A symbolic link stays a link, and the file keeps its mode. Returns why the file cannot be written;
-/// empty: it is written.
+/// text. Only a file that can be written but not replaced, such as a mount point, is overwritten in place. A
+/// symbolic link stays a link, and the file keeps its mode. Returns why the file cannot be written; empty: it
+/// is written.
 std::string replace_file(const std::string& path, std::string_view text);
-
-/// The same, for a caller that acts on the kind of error.
-std::error_code try_replace_file(const std::string& path, std::string_view text);
 
 /// Why `replace_file` could not write a file there; empty: it could. Nothing is changed.
 std::string why_not_replaceable(const std::string& path);

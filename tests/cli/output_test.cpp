@@ -190,6 +190,21 @@ TEST_F(Output, AFileThatCannotBeReplacedIsOverwritten) {
   EXPECT_THAT(text_of(json), StartsWith("{"));
 }
 
+TEST_F(Output, SoIsABaseline) {
+  const std::string baseline = folder_.path("baseline.json");
+  const auto update = [&](const std::string& runs) {
+    return hearsay({"check", file_, "--update", "--repeat", runs, "--baseline", baseline},
+                   {.without_capabilities = geteuid() == 0 ? "-dac_override" : ""});
+  };
+  ASSERT_EQ(update("40").exit_code, 0);
+  const std::string before = text_of(baseline);
+  ASSERT_EQ(chmod(folder_.path("").c_str(), 0500), 0);
+  const Ended ended = update("30");
+  ASSERT_EQ(chmod(folder_.path("").c_str(), 0700), 0);
+  EXPECT_EQ(ended.exit_code, 0) << ended.err;
+  EXPECT_NE(Json::parse(text_of(baseline)), Json::parse(before));
+}
+
 TEST_F(Output, AReplacedFileKeepsItsOwner) {
   const std::string json = folder_.write("result.json", "old");
   const uid_t owner = chown(json.c_str(), 4100, 4100) == 0 ? 4100 : geteuid();

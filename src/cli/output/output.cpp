@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <chrono>
 #include <cstdio>
@@ -71,17 +70,9 @@ bool is_or_gets_regular(const std::string& name) {
   return (type == fs::file_type::regular && descriptor_named(name) < 0) || type == fs::file_type::not_found;
 }
 
-/// A file that is mounted into a container, or is in another user's folder, can be written but not replaced.
-bool forbids_only_replacing(std::error_code error) {
-  return std::ranges::count(std::array{EBUSY, EACCES, EPERM, EROFS}, error.value()) > 0;
-}
-
-/// Returns why the file could not be written; empty: it was. Where its folder allows that, a regular file is
-/// replaced whole or not at all.
+/// Returns why the file could not be written; empty: it was.
 std::string write_file(const std::string& name, const std::string& text) {
-  if (is_or_gets_regular(name))
-    if (const std::error_code error = try_replace_file(name, text); !forbids_only_replacing(error))
-      return error ? error.message() : "";
+  if (is_or_gets_regular(name)) return replace_file(name, text);
   const File file = open_to_write(name);
   const bool written = file != nullptr &&
                        std::fwrite(text.data(), 1, text.size(), file.get()) == text.size() &&
