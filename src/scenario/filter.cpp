@@ -6,6 +6,7 @@ extern "C" {
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -52,15 +53,23 @@ std::string message_of_jv(jv invalid) {
   return "";
 }
 
-/// Puts quotes around each integer beyond 2^53.
+/// Puts quotes around each integer beyond 2^53, in JSON or in a filter.
 std::string with_exact_integers(std::string_view json) {
   constexpr std::string_view kGreatestExact = "9007199254740992";
+  const auto is_digit = [](char letter) { return letter >= '0' && letter <= '9'; };
+  const auto is_of_name = [](char letter) {
+    return std::isalnum(static_cast<unsigned char>(letter)) != 0 || letter == '_';
+  };
   std::string exact;
   std::size_t done = 0;
   for (std::size_t at = 0; at < json.size(); ++at) {
     if (json[at] == '"') {
       for (++at; at < json.size() && json[at] != '"'; ++at) at += json[at] == '\\' ? 1 : 0;
-    } else if (json[at] == '-' || (json[at] >= '0' && json[at] <= '9')) {
+    } else if (json[at] == '#') {
+      at = std::min(json.find('\n', at), json.size());
+    } else if (is_of_name(json[at]) && !is_digit(json[at])) {
+      while (at + 1 < json.size() && is_of_name(json[at + 1])) ++at;
+    } else if (json[at] == '-' || is_digit(json[at])) {
       const std::string_view number = json.substr(at, json.find_first_not_of("0123456789+-.eE", at) - at);
       const std::string_view digits = number.substr(number.front() == '-' ? 1 : 0);
       if (std::pair(digits.size(), digits) > std::pair(kGreatestExact.size(), kGreatestExact) &&

@@ -75,8 +75,18 @@ rlim_t mapped_bytes() {
   return pages * static_cast<rlim_t>(sysconf(_SC_PAGESIZE));
 }
 
+/// The time zone and the files in a user's home must not change an answer. `setenv` would need a lock that
+/// another thread may have held at the fork.
+void fix_environment() {
+  static char zone[] = "TZ=UTC0";
+  static char home[] = "HOME=/dev/null";
+  static char* fixed[] = {zone, home, nullptr};
+  environ = fixed;
+}
+
 /// Leaves the child only its socket, as descriptor 0, and only the signal of its time limit.
 void isolate_worker(int socket, rlim_t max_mapped_bytes) {
+  fix_environment();
   if (dup2(socket, STDIN_FILENO) < 0) _exit(1);
   closefrom(STDOUT_FILENO);
   prctl(PR_SET_DUMPABLE, 0);
