@@ -23,7 +23,7 @@ std::string value_in(std::string_view text, std::string_view key);
 constexpr std::uint64_t signal_bit(int signal) { return std::uint64_t{1} << (signal - 1); }
 
 struct Status {
-  char state = 'X';  ///< 'R' running, 'S' asleep, 'D' deaf to most signals, 'Z' ended, 'X' no such thread
+  char state = 'X';  ///< 'R' running, 'S' asleep, 'D' deaf to most signals, 'T' stopped, 'Z' ended, 'X' gone
   std::string name = {};
   std::uint64_t pending = 0;  ///< signals for the thread or its process
   std::uint64_t blocked = 0;

@@ -52,10 +52,15 @@ std::string where_asleep(const Thread& thread) {
   constexpr std::pair<int, std::string_view> kNames[] = {
       {SYS_fcntl, "fcntl"}, {SYS_flock, "flock"},     {SYS_futex, "futex"}, {SYS_msgrcv, "msgrcv"},
       {SYS_semop, "semop"}, {SYS_sendmsg, "sendmsg"}, {SYS_write, "write"}, {SYS_openat, "openat"}};
+  const Status status = status_of(thread.id);
+  if (status.state == 'T')
+    return fmt::format(
+        R"(a signal such as SIGSTOP has stopped its thread "{}". To stop a node, use the fault "pause")",
+        status.name);
   const long number =
       std::strtol(read_small_file(fmt::format("/proc/{}/syscall", thread.id)).c_str(), nullptr, 10);
   const auto known = std::ranges::find(kNames, number, &std::pair<int, std::string_view>::first);
-  return fmt::format("its thread \"{}\" waits in the system call {}", status_of(thread.id).name,
+  return fmt::format("its thread \"{}\" waits in the system call {}", status.name,
                      known == std::end(kNames) ? std::to_string(number) : std::string(known->second));
 }
 
@@ -157,7 +162,7 @@ bool Supervisor::lets_time_pass() {
 }
 
 /// No trapped call came for a while. The running thread computes, or waits for room to write, or has ended.
-/// Or it waits in a call that is not trapped.
+/// Or it waits in a call that is not trapped, or a signal has stopped it.
 void Supervisor::bear_silence() {
   mind_caller();
   mind_memory();
@@ -177,7 +182,7 @@ void Supervisor::bear_silence() {
     const Status status = status_of(thread->id);
     if (status.has_ended()) note_end(*thread->process);
     if (status.has_ended()) return forget(*thread);
-    (status.state == 'S' ? asleep : awake) = thread.get();
+    (status.state == 'S' || status.state == 'T' ? asleep : awake) = thread.get();
   }
   if (poll(watched_.data(), 1, 0) > 0) return;  // it fell asleep in a call that has just been trapped
   const bool is_stuck = asleep != nullptr && awake == nullptr;

@@ -246,6 +246,15 @@ void timers() {
   SHOW(timerfd_settime(file, TFD_TIMER_ABSTIME, &past, &setting) + read(file, &count, sizeof count));
   SHOW(setting.it_interval.tv_nsec);
   SHOW(read(timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK), &count, sizeof count));
+
+  constexpr clockid_t kUnknownClock = 99;
+  SHOW(timerfd_create(kUnknownClock, 0));
+  SHOW(timerfd_create(CLOCK_MONOTONIC, 1));
+  SHOW(timer_create(kUnknownClock, nullptr, &timer));
+  SHOW(timer_create(CLOCK_MONOTONIC_RAW, nullptr, &timer));
+  SHOW(timerfd_settime(file, 64, &once, nullptr));
+  SHOW(syscall(SYS_timerfd_settime, file, 0, nullptr, nullptr));
+  SHOW(syscall(SYS_timerfd_gettime, file, nullptr));
 }
 
 void futexes() {

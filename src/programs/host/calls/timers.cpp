@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cerrno>
 #include <climits>
@@ -22,6 +23,17 @@ namespace {
 
 /// The kernel numbers the timers of processor time, from 0.
 constexpr int kFirstTimerId = 1 << 20;
+
+/// The kernel keeps the timers of processor time, and refuses those of any other clock.
+bool has_virtual_timers(clockid_t clock) {
+  return std::ranges::count(std::array{CLOCK_REALTIME, CLOCK_MONOTONIC, CLOCK_BOOTTIME, CLOCK_REALTIME_ALARM,
+                                       CLOCK_BOOTTIME_ALARM, CLOCK_TAI},
+                            clock) > 0;
+}
+
+bool is_valid_setting(const itimerspec& setting) {
+  return is_valid(setting.it_value) && is_valid(setting.it_interval);
+}
 
 /// A POSIX timer has at most one signal pending. It counts the others.
 void send_timer_signal(Timer& timer, std::int64_t expirations) {
@@ -52,7 +64,7 @@ itimerspec setting_of(const Call& call, const Timer& timer) {
 /// Sets a timer as the argument `wanted` says, and writes its old setting to the next argument.
 Answer set_timer(Call& call, Timer& timer, int wanted, bool is_absolute) {
   const auto setting = call.get<itimerspec>(wanted);
-  if (!is_valid(setting.it_value) || !is_valid(setting.it_interval)) return Answer::give(-EINVAL);
+  if (call.argument(wanted) == 0 || !is_valid_setting(setting)) return Answer::give(-EINVAL);
   call.put(wanted + 1, setting_of(call, timer));
   timer.every = nanos(setting.it_interval);
   timer.at = is_absolute ? std::max<Nanos>(call.machine.instant_of(setting.it_value, timer.shows_date), 0)
@@ -116,13 +128,17 @@ Answer on_timer_create(Call& call) {
     int notify;
     pid_t thread;
   };
-  if (counts_computing(call.integer(0))) return Answer::go_on();
+  if (!has_virtual_timers(call.integer(0))) return Answer::go_on();
   int id = kFirstTimerId;
   while (timer_with_id(call, id) != nullptr) ++id;
   const Event event = call.argument(1) == 0 ? Event{static_cast<std::uint64_t>(id), SIGALRM, SIGEV_SIGNAL, 0}
                                             : call.get<Event>(1);
   const bool sends = event.notify != SIGEV_NONE;
-  if (sends && (event.signal <= 0 || event.signal >= NSIG)) return Answer::give(-EINVAL);
+  if (std::ranges::count(std::array<int, 4>{SIGEV_SIGNAL, SIGEV_NONE, SIGEV_THREAD, SIGEV_THREAD_ID},
+                         event.notify) == 0 ||
+      (sends && (event.signal <= 0 || event.signal >= NSIG)))
+    return Answer::give(-EINVAL);
+  if (call.argument(2) == 0) return Answer::give(-EFAULT);
   call.machine.timers.push_back({.process = &call.process,
                                  .id = id,
                                  .shows_date = shows_date(call.integer(0)),
@@ -142,6 +158,7 @@ Answer on_posix_timer(Call& call) {
     case SYS_timer_getoverrun:
       return Answer::give(timer->overruns);
     case SYS_timer_gettime:
+      if (call.argument(1) == 0) return Answer::give(-EFAULT);
       call.put(1, setting_of(call, *timer));
       break;
     default:
@@ -153,7 +170,9 @@ Answer on_posix_timer(Call& call) {
 // ---- Timers that are files.
 
 Answer on_timerfd_create(Call& call) {
-  if (counts_computing(call.integer(0))) return Answer::give(-EINVAL);
+  if (!has_virtual_timers(call.integer(0)) || call.integer(0) == CLOCK_TAI ||
+      (call.integer(1) & ~(TFD_CLOEXEC | TFD_NONBLOCK)) != 0)
+    return Answer::give(-EINVAL);
   const auto file =
       std::make_shared<File>(File{File::Kind::timer, Descriptor(eventfd(0, call.integer(1) | EFD_CLOEXEC))});
   const int descriptor = call.add_file(file, call.integer(1));
@@ -166,10 +185,15 @@ Answer on_timerfd(Call& call) {
   if (!file || file->kind != File::Kind::timer) return Answer::go_on();
   Timer& timer =
       *std::ranges::find(call.machine.timers, file, [](const Timer& each) { return each.file.lock(); });
-  if (call.number() == SYS_timerfd_gettime) {
+  const bool only_reads = call.number() == SYS_timerfd_gettime;
+  if (call.argument(only_reads ? 1 : 2) == 0) return Answer::give(-EFAULT);
+  if (only_reads) {
     call.put(1, setting_of(call, timer));
     return Answer::give(0);
   }
+  if ((call.integer(1) & ~(TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET)) != 0 ||
+      !is_valid_setting(call.get<itimerspec>(2)))
+    return Answer::give(-EINVAL);
   const bool was_cancelled = take_expirations(*file);
   const Answer answer = set_timer(call, timer, 2, (call.argument(1) & TFD_TIMER_ABSTIME) != 0);
   timer.cancels = timer.is_set_to_date && (call.argument(1) & TFD_TIMER_CANCEL_ON_SET) != 0;
