@@ -55,19 +55,7 @@ Location place_of_delay(const scenario::Fault& fault) {
 }
 
 void check_delays(const scenario::Scenario& scenario, std::vector<Problem>& problems) {
-  Duration most = 0;
-  bool bounded = true;
-  const auto look_at = [&](const scenario::Fault* last) {
-    Duration sum = 0;
-    for (const Longest& longest : longest_of(scenario, last)) {
-      sum += longest.duration;
-      bounded = bounded && longest.bounded;
-    }
-    most = std::max(most, sum);
-  };
-  look_at(nullptr);
-  for (const scenario::Fault& fault : scenario.faults)
-    if (kind_of(fault).longest_delay != nullptr) look_at(&fault);
+  const auto [most, bounded] = longest_delay_in(scenario);
   if (most <= kMostDelay) return;
   Location last = scenario.network.where;
   for (const scenario::Fault& fault : scenario.faults)
@@ -202,6 +190,22 @@ bool is_lasting(const scenario::Fault& rule) {
 std::optional<Takedown> takedown_in(const scenario::Fault& rule) {
   const auto how = kind_of(rule).takes_down;
   return how == nullptr ? std::nullopt : std::optional(takedown_of(rule, how(rule)));
+}
+
+Longest longest_delay_in(const scenario::Scenario& scenario) {
+  Longest most = {0};
+  const auto look_at = [&](const scenario::Fault* last) {
+    Duration sum = 0;
+    for (const Longest& longest : longest_of(scenario, last)) {
+      sum += longest.duration;
+      most.bounded = most.bounded && longest.bounded;
+    }
+    most.duration = std::max(most.duration, sum);
+  };
+  look_at(nullptr);
+  for (const scenario::Fault& fault : scenario.faults)
+    if (kind_of(fault).longest_delay != nullptr) look_at(&fault);
+  return most;
 }
 
 std::vector<Problem> problems(const scenario::Scenario& scenario) {

@@ -25,6 +25,9 @@ std::pair<const Kind*, const Drawing*> drawing_named(std::string_view name);
 std::vector<std::array<std::vector<NodeId>, 2>> sides_of(const scenario::Fault& rule, std::uint64_t seed,
                                                          NodeId nodes, std::uint64_t opening = 0);
 
+/// Returns the most that the latency and the delays of a scenario add up to, for messages of one version.
+Longest longest_delay_in(const scenario::Scenario& scenario);
+
 /// Returns the problems of a scenario's faults that the scenario reader does not check, such as the sum of
 /// their delays.
 std::vector<Problem> problems(const scenario::Scenario& scenario);

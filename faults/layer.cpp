@@ -68,8 +68,9 @@ void move_rule(std::size_t index, std::vector<Rule>& from, std::vector<Rule>& to
 
 }  // namespace
 
-Layer::Layer(const std::vector<scenario::Fault>& faults, std::uint64_t seed, NodeId nodes, bool nodes_differ)
-    : seed_(seed), nodes_(nodes), in_force_(faults) {
+Layer::Layer(const std::vector<scenario::Fault>& faults, std::uint64_t seed, NodeId nodes, bool nodes_differ,
+             Duration longest_delay)
+    : seed_(seed), nodes_(nodes), longest_delay_(longest_delay), in_force_(faults) {
   std::erase_if(in_force_, scenario::is_cued);
   for (const scenario::Fault& rule : faults) add(rule, 0);
   std::vector<const scenario::Fault*> active;
@@ -85,6 +86,7 @@ Layer::Layer(const std::vector<scenario::Fault>& faults, std::uint64_t seed, Nod
 /// A fault that waits for its cue gets only its evidence.
 void Layer::add(const scenario::Fault& rule, Tick since, std::uint64_t opening) {
   Context context = context_of(rule, seed_, nodes_, since);
+  context.longest_delay = longest_delay_;
   if (opening > 0) context.key = context.key.with(opening);
   const Kind& kind = kind_of(rule);
   const std::size_t index = find_evidence(rule.name);

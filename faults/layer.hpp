@@ -21,9 +21,10 @@ namespace hearsay::faults {
 
 class Layer {
  public:
-  /// Set `nodes_differ` if nodes differ even without these faults, for example in latency.
+  /// Set `nodes_differ` if nodes differ even without these faults, for example in latency. `longest_delay_in`
+  /// gives the last argument.
   Layer(const std::vector<scenario::Fault>& faults, std::uint64_t seed, NodeId nodes,
-        bool nodes_differ = false);
+        bool nodes_differ = false, Duration longest_delay = 0);
 
   /// Judges an addressed batch by every fault in turn; each sees the messages that no earlier fault dropped.
   /// No window may open or close between the first and the last message. Returns whether a fault that delays
@@ -148,6 +149,7 @@ class Layer {
 
   std::uint64_t seed_;
   NodeId nodes_;
+  Duration longest_delay_;
   std::vector<scenario::Fault> in_force_;
   std::vector<MessageRule> message_rules_;  // without rules that are off
   std::vector<NodeRule> node_rules_;

@@ -1,7 +1,9 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <string>
 #include <vector>
@@ -46,7 +48,7 @@ constexpr std::uint64_t kMostBytes = 19;  // the most digits of a version number
 bool by_bytes(const scenario::Fault& rule) { return rule.has("bytes"); }
 double rate_of(const scenario::Fault& rule) { return rule.get<double>(by_bytes(rule) ? "bytes" : "rate"); }
 
-/// The longest that a message can wait: behind a full queue.
+/// The longest that a message of one version can wait: behind a full queue.
 Longest longest_wait(const scenario::Fault& rule) {
   const double each =
       static_cast<double>(kSecond) / rate_of(rule) * (by_bytes(rule) ? double{kMostBytes} : 1);
@@ -61,7 +63,9 @@ class Throttle final : public MessageFault {
       : scope_(context.rule.get<std::string>("scope")),
         by_bytes_(by_bytes(context.rule)),
         each_(time_of_one(rate_of(context.rule))),
-        room_(context.rule.get<std::uint64_t>("queue")) {}
+        room_(context.rule.get<std::uint64_t>("queue")),
+        planned_wait_(longest_wait(context.rule).duration),
+        spare_wait_(Duration{std::numeric_limits<std::uint32_t>::max()} - context.longest_delay) {}
 
   std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects&) override {
     const std::uint64_t units = by_bytes_ ? batch.bytes() : 1;
@@ -70,7 +74,7 @@ class Throttle final : public MessageFault {
       if (eligible[i] == 0) continue;
       if (servers_.size() >= forget_from_) forget_idle(batch.at()[i]);
       Server& server = servers_[scope_.of(batch.from()[i], batch.to()[i])];
-      const std::optional<Duration> wait = pass(server, batch.at()[i], units);
+      const std::optional<Duration> wait = pass(server, batch.at()[i], units, most_wait(batch.delay()[i]));
       if (!wait) batch.fate()[i] = mine;
       batch.delay()[i] += static_cast<std::uint32_t>(wait.value_or(0));
       hits += wait != 0 ? 1 : 0;
@@ -96,14 +100,20 @@ class Throttle final : public MessageFault {
     forget_from_ = std::max(forget_from_, 2 * servers_.size());
   }
 
-  /// How long a message that comes at `at` waits. Nothing: the queue is full, or would take longer than an
-  /// hour.
-  std::optional<Duration> pass(Server& server, Tick at, std::uint64_t units) const {
+  /// Large bodies wait longer than the scenario has planned. The sum of all delays must still fit into a
+  /// batch.
+  Duration most_wait(Duration earlier_delays) const {
+    return std::min(kHour, planned_wait_ + std::max<Duration>(spare_wait_ - earlier_delays, 0));
+  }
+
+  /// How long a message that comes at `at` waits. Nothing: the queue is full, or would take longer than
+  /// `most`.
+  std::optional<Duration> pass(Server& server, Tick at, std::uint64_t units, Duration most) const {
     while (!server.waiting.empty() && server.waiting.front() <= at) server.waiting.pop();
     server.free = std::max(server.free, Fine{at});
     const Tick taken = server.free.up();
     if (taken > at) {
-      if (server.waiting.size() >= room_ || taken - at > kHour) return std::nullopt;
+      if (server.waiting.size() >= room_ || taken - at > most) return std::nullopt;
       server.waiting.push(taken);
     }
     server.free = server.free + units * each_;
@@ -114,6 +124,8 @@ class Throttle final : public MessageFault {
   bool by_bytes_;
   Fine each_;
   std::size_t room_;
+  Duration planned_wait_;
+  Duration spare_wait_;
   Memory<Server> servers_;
   std::size_t forget_from_ = 1'000;  // forget_idle runs when there are this many servers
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/wide.hpp"
+#include "faults/kinds.hpp"
 #include "scenario/phase.hpp"
 
 namespace hearsay::engine {
@@ -30,7 +31,8 @@ Network::Network(const scenario::Scenario& scenario, const World& world)
                                                  : world.latency.value_or(DurationModel{}))),
       drawn_(!latency_.constant()),
       key_(scenario.seed, "latency"),
-      faults_(scenario.faults, scenario.seed, scenario.cluster.nodes, !scenario.network.groups.empty()) {
+      faults_(scenario.faults, scenario.seed, scenario.cluster.nodes, !scenario.network.groups.empty(),
+              faults::longest_delay_in(scenario).duration) {
   const scenario::Fault nothing = {};
   const faults::Context context = faults::context_of(nothing, scenario.seed, scenario.cluster.nodes);
   for (const scenario::LatencyGroup& group : scenario.network.groups) {

@@ -60,7 +60,8 @@ class Pulse {
   bool interrupted(std::uint64_t work, Progress progress) {
     constexpr std::uint64_t kWork = 100'000;  // some milliseconds
     constexpr std::chrono::milliseconds kEvery(100);
-    work_ += work;
+    constexpr std::uint64_t kOfCall = 100;  // An instant without messages may have many faults.
+    work_ += work + kOfCall;
     if (work_ < kWork) return false;
     work_ = 0;
     const auto now = std::chrono::steady_clock::now();

@@ -49,6 +49,9 @@ class Handler final : public live::NodeHandler {
   void on_other_request() override {}
   std::vector<Version> versions(NodeId) override { return {1, kMaxVersion}; }
   std::map<std::string, std::string> state(NodeId) override { return state_; }
+  std::optional<std::string> value(NodeId, const std::string& key) override {
+    return state_.contains(key) ? std::optional(state_.at(key)) : std::nullopt;
+  }
   std::optional<Version> write(NodeId, Entry entry) override {
     require(!entry.key.empty() && entry.key.size() <= wire::kMostKey);
     require(!entry.value || entry.value->size() <= wire::kMostValue);

@@ -79,6 +79,8 @@ TEST(Probe, SaysWhatIsWrongWithTheOutput) {
               HasSubstr("without a newline"));
   EXPECT_THAT(why_refused("write = lambda it: print(json.dumps(it, indent=2), flush=True)"),
               HasSubstr("over several lines"));
+  EXPECT_THAT(why_refused(R"(write = lambda it: print('{"body":[' + '{},' * 20000, end="", flush=True))"),
+              HasSubstr("did not answer"));
   EXPECT_THAT(
       why_refused(R"(out = open(1, "w", closefd=False); write = lambda it: print(json.dumps(it), file=out))"),
       HasSubstr("came only when its input ended"));

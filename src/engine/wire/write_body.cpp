@@ -38,12 +38,13 @@ std::vector<Contents> rows_of(const Versions& versions, bool told, const Content
 }
 
 std::string object_of(const Contents& told) {
-  nlohmann::ordered_json entries = nlohmann::ordered_json::object();
+  std::string entries;
   for (const auto& [key, value] : told.write->entries)
-    entries[key] = value ? nlohmann::ordered_json(*value) : nlohmann::ordered_json();
+    entries += fmt::format("{}{}:{}", entries.empty() ? "" : ",", nlohmann::json(key).dump(),
+                           value ? nlohmann::json(*value).dump() : "null");
   const Stamp& stamp = told.write->stamp;
-  return fmt::format(R"({{"version":{},"time":{},"count":{},"entries":{}}})", told.version, stamp.time,
-                     stamp.count, entries.dump());
+  return fmt::format(R"({{"version":{},"time":{},"count":{},"entries":{{{}}}}})", told.version, stamp.time,
+                     stamp.count, entries);
 }
 
 /// Writes three versions in a row, or more, as a range.

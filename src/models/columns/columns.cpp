@@ -152,6 +152,11 @@ class Columns final : private faults::NodeControl {
       heal_ = kNever;
     }
     for (const Slot version : ledger_.unsettled()) settle_if_over(version, now);
+    note_work(0);
+  }
+
+  void note_work(std::uint64_t messages) {
+    interrupted_ = interrupted_ || pulse_.interrupted(messages, [this] { return progress(); });
   }
 
   bool is_up(NodeId node) const override { return !down_.test(node); }
@@ -305,7 +310,7 @@ class Columns final : private faults::NodeControl {
     leave(batch_);
     while (const Batch* copies = network_.next_copies()) leave(*copies);
     settle_if_over(batch_.what(), batch_.at().back());
-    interrupted_ = interrupted_ || pulse_.interrupted(batch_.size(), [this] { return progress(); });
+    note_work(batch_.size());
   }
 
   /// Most messages tell a node a version that it holds already. If nothing can happen to the node before the

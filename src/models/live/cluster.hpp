@@ -107,6 +107,7 @@ class Cluster final : private NodeHandler {
   void on_other_request() override { engine_.count_external_request(); }
   std::vector<Version> versions(NodeId node) override;
   std::map<std::string, std::string> state(NodeId node) override;
+  std::optional<std::string> value(NodeId node, const std::string& key) override;
   std::optional<Version> write(NodeId node, Entry entry) override;
 
   const scenario::Scenario& scenario_;

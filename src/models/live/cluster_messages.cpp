@@ -149,6 +149,10 @@ std::map<std::string, std::string> Cluster::state(NodeId node) {
   return engine_.ledger().state().values(node, engine_.ledger().holding());
 }
 
+std::optional<std::string> Cluster::value(NodeId node, const std::string& key) {
+  return engine_.ledger().state().value(key, node, engine_.ledger().holding());
+}
+
 std::optional<Version> Cluster::write(NodeId node, Entry entry) {
   return engine_.write_outside(event_time(), node, std::move(entry));
 }

@@ -191,11 +191,10 @@ void NodeServer::serve_keys(evhttp_request* request, std::string_view path) {
   }
   if (!is_read(request) && method != EVHTTP_REQ_DELETE)
     return refuse_method(request, "GET, HEAD, PUT, DELETE");
-  const std::map<std::string, std::string> state = handler_.state(id_);
-  const auto found = state.find(*key);
-  if (found == state.end()) return reply(request, 404, "Not Found", "this node has no such key");
+  const std::optional<std::string> value = handler_.value(id_, *key);
+  if (!value) return reply(request, 404, "Not Found", "this node has no such key");
   if (method == EVHTTP_REQ_DELETE) return write(request, {*key});
-  reply(request, 200, "OK", found->second);
+  reply(request, 200, "OK", *value);
 }
 
 void NodeServer::write(evhttp_request* request, Entry entry) {

@@ -64,6 +64,7 @@ class NodeHandler {
 
   /// The values of all keys, as `node` serves them.
   virtual std::map<std::string, std::string> state(NodeId node) = 0;
+  virtual std::optional<std::string> value(NodeId node, const std::string& key) = 0;
 
   /// A client writes an entry at `node`. Returns the version that carries the entry, or nothing if the
   /// cluster takes no more.

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <sstream>
+
 #include "base/shown.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
@@ -12,12 +14,14 @@ namespace hearsay::programs {
 namespace {
 
 /// Whether some of these lines together are one message. None of them is a message by itself.
-bool has_spread_message(std::string_view lines) {
+bool has_spread_message(std::string_view lines) try {
   const std::size_t begin = lines.starts_with('{') ? 0 : lines.find("\n{");
   if (begin == std::string_view::npos) return false;
-  for (std::size_t end = lines.find('}', begin); end != std::string_view::npos;
-       end = lines.find('}', end + 1))
-    if (parse(lines.substr(begin, end + 1 - begin)).contains("body")) return true;
+  std::istringstream rest{std::string(lines.substr(begin))};
+  Json first;
+  rest >> first;
+  return first.contains("body");
+} catch (const Json::exception&) {
   return false;
 }
 
