@@ -93,8 +93,11 @@ void AfterTheRead::repeat_workload() {
       !scenario_.faults.empty() && (!has_ended_early_ || checks::promises_delivery(scenario_));
   const std::uint64_t of_workload =
       scenario_.publish.versions / std::max<NodeId>(world_.last_writes().takers(), 1);
+  const bool is_sampled = needs_all && has_sampled_delivery();
+  // The wait would repeat each write that is still on its way.
+  if (is_sampled) step_until(now() + kSecond, [] { return kNever; });
   const auto writes = static_cast<std::uint32_t>(
-      needs_all && !has_sampled_delivery() ? std::clamp(of_workload, kLeastWrites, kMostWrites) : 1);
+      needs_all && !is_sampled ? std::clamp(of_workload, kLeastWrites, kMostWrites) : 1);
   const auto shortfall = [this] {
     return checks::shortfall_of(scenario_, world_.history().arrivals(), calm_writes_);
   };
