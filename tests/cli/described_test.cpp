@@ -81,7 +81,7 @@ TEST_F(Described, InitTakesMembersFromTheLogsAndTriesThem) {
       hearsay({"init", "--node",
                "python3 -S " HEARSAY_SOURCE_DIR "/tests/programs/server.py {address} {peers}", "draft.toml"},
               {.environment = {"COLUMNS=1000"}, .folder = folder_.path("")});
-  EXPECT_THAT(drafted.out, HasSubstr("\"members\" held"));
+  EXPECT_THAT(drafted.out, HasSubstr("\"members\" works"));
   EXPECT_THAT(text_of(folder_.path("draft.toml")),
               HasSubstr("\nmembers = { log = '(\\S+) is alive', gone = '(\\S+) is dead' }"));
   EXPECT_EQ(hearsay({"run", "draft.toml", "--repeat", "1"}, {.folder = folder_.path("")}).exit_code, 0);

@@ -58,7 +58,7 @@ TEST_F(SequentialCheck, AnUnchangedBuildPassesAtItsFirstLook_AndSaysWhatItCouldS
   EXPECT_EQ(check.verdict, Verdict::pass);
   EXPECT_EQ(check.result.outcome.runs, 2U);
   EXPECT_THAT(conclude(report::Checks{{check}}).notes.back().text,
-              ::testing::HasSubstr("under 78% of the runs"));  // 0.22 * 0.22 < 5%
+              ::testing::HasSubstr("in fewer than 78% of them"));  // 0.22 * 0.22 < 5%
 }
 
 TEST_F(SequentialCheck, ANaturallySlowRunIsNoAlarm) {

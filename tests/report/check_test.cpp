@@ -153,7 +153,7 @@ TEST(CheckText, ARowStandsOnce_AndARedSuiteFitsOnAScreen) {
   const std::string text = on_terminal(checks, {.width = 100});
   EXPECT_LE(std::ranges::count(text, '\n'), 36);
   EXPECT_THAT(text, AllOf(::testing::ContainsRegex("change\n  ✗  scenario 19 +never-merges +0 of 50 +6 of 6 "
-                                                   "+new failure\n  ✗  scenario 0 \\+19 +commit rate"),
+                                                   "+new failure\n  ✗  scenario 0 and 19 more +commit rate"),
                           ::testing::ContainsRegex("lost <= 0 +100% +50% .* undecided in 1 run"),
                           HasSubstr("more rows"), HasSubstr("--seed 5\n")));
   EXPECT_THAT(as_markdown(checks),

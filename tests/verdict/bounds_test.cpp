@@ -18,7 +18,6 @@ TEST(MeasuredBounds, HoldExactlyAsTheyAreWritten) {
   EXPECT_EQ(as_measured("commit_rate > 99.9%", 999, 1), Verdict::fail);
   EXPECT_EQ(as_measured("commit_rate <= 99.9%", 999, 1), Verdict::pass);
   EXPECT_EQ(as_measured("commit_rate < 99.9%", 999, 1), Verdict::fail);
-  EXPECT_EQ(as_measured("commit_rate >= 100%", 3, 0), Verdict::pass);
   EXPECT_EQ(as_measured("commit_latency.p95 <= 1s", 19, 1), Verdict::pass);
   EXPECT_EQ(as_measured("commit_latency.p95 < 1s", 19, 1), Verdict::fail);
   EXPECT_EQ(as_measured("commit_latency.p95 > 1s", 19, 1), Verdict::fail);

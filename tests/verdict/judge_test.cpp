@@ -119,7 +119,7 @@ TEST(Judge, SaysWhatWasSeenAndHowMuchMoreItTakes) {
 TEST(Judge, AsManyRunsAsItSaysAreEnough) {
   for (const std::uint64_t committed : {20U, 19U, 17U}) {
     const std::string why = judge_one("commit_rate >= 97%", outcome_of(committed, 20 - committed)).why;
-    const std::uint64_t runs = std::stoull(why.substr(why.rfind(' ') + 1));
+    const std::uint64_t runs = std::stoull(why.substr(why.find("--repeat ") + 9));
     EXPECT_NE(judge_one("commit_rate >= 97%", outcome_of(committed * runs, (20 - committed) * runs)).verdict,
               Verdict::inconclusive)
         << why;
