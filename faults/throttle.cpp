@@ -64,8 +64,7 @@ class Throttle final : public MessageFault {
         by_bytes_(by_bytes(context.rule)),
         each_(time_of_one(rate_of(context.rule))),
         room_(context.rule.get<std::uint64_t>("queue")),
-        planned_wait_(longest_wait(context.rule).duration),
-        spare_wait_(Duration{std::numeric_limits<std::uint32_t>::max()} - context.longest_delay) {}
+        other_delays_(context.longest_delay - longest_wait(context.rule).duration) {}
 
   std::uint64_t judge(Batch& batch, Picked eligible, Fate mine, Effects&) override {
     const std::uint64_t units = by_bytes_ ? batch.bytes() : 1;
@@ -103,7 +102,9 @@ class Throttle final : public MessageFault {
   /// Large bodies wait longer than the scenario has planned. The sum of all delays must still fit into a
   /// batch.
   Duration most_wait(Duration earlier_delays) const {
-    return std::min(kHour, planned_wait_ + std::max<Duration>(spare_wait_ - earlier_delays, 0));
+    const Duration room =
+        Duration{std::numeric_limits<std::uint32_t>::max()} - std::max(earlier_delays, other_delays_);
+    return std::min(kHour, room);
   }
 
   /// How long a message that comes at `at` waits. Nothing: the queue is full, or would take longer than
@@ -124,8 +125,7 @@ class Throttle final : public MessageFault {
   bool by_bytes_;
   Fine each_;
   std::size_t room_;
-  Duration planned_wait_;
-  Duration spare_wait_;
+  Duration other_delays_;  // the most that the latency and the other faults add
   Memory<Server> servers_;
   std::size_t forget_from_ = 1'000;  // forget_idle runs when there are this many servers
 };

@@ -62,10 +62,12 @@ std::optional<Duration> AfterTheRead::lesson_on(const measure::Flaw& flaw) {
 }
 
 /// Steady faults are part of the network. If no check has found anything under them, the workload has sampled
-/// the delivery already, and one more write of each node is enough.
+/// the delivery already, and one more write of each node is enough. A scenario that asks for the check gets
+/// the whole sample.
 bool AfterTheRead::has_sampled_delivery() {
   const auto is_steady = [this](const scenario::Fault& each) { return faults::is_steady(each, scenario_); };
-  return haste_.trusts_workload && world_.found().findings.empty() &&
+  return haste_.trusts_workload && world_.found().findings.empty() && !scenario_.clients.watch &&
+         expectation_on(checks::kUndelivered, scenario_) == nullptr &&
          std::ranges::all_of(scenario_.faults, is_steady);
 }
 

@@ -65,8 +65,6 @@ std::string with_exact_integers(std::string_view json) {
   for (std::size_t at = 0; at < json.size(); ++at) {
     if (json[at] == '"') {
       for (++at; at < json.size() && json[at] != '"'; ++at) at += json[at] == '\\' ? 1 : 0;
-    } else if (json[at] == '#') {
-      at = std::min(json.find('\n', at), json.size());
     } else if (is_of_name(json[at]) && !is_digit(json[at])) {
       while (at + 1 < json.size() && is_of_name(json[at + 1])) ++at;
     } else if (json[at] == '-' || is_digit(json[at])) {

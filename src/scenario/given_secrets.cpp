@@ -43,9 +43,18 @@ struct Spot {
   bool reaches_program;
 };
 
+constexpr std::int64_t kLeastNumber = 100'000;  // A smaller one is rather a size or a count.
+
+/// Whether a setting has kept the spelling of a fraction or a small number, such as 1.10.
+bool is_typed_number(const Node& node, const std::string& text) {
+  if (!is_setting(node.where) || !respelled_by_toml("nodes.env.", text)) return false;
+  const Node number = parse_value(text, {}).value();
+  return number.as<std::int64_t>() == nullptr || *number.as<std::int64_t>() < kLeastNumber;
+}
+
 void collect_spots(Node& node, const std::string& key, bool reaches, std::vector<Spot>& all) {
-  constexpr std::int64_t kLeastNumber = 100'000;  // A smaller one is rather a size or a count.
-  if (const Text* const text = node.as<Text>()) all.push_back({key, text->text, &node, reaches});
+  if (const Text* const text = node.as<Text>(); text != nullptr && !is_typed_number(node, text->text))
+    all.push_back({key, text->text, &node, reaches});
   if (const auto* const number = node.as<std::int64_t>();
       number != nullptr && reaches && *number >= kLeastNumber)
     all.push_back({key, fmt::to_string(*number), &node, reaches});
@@ -71,36 +80,39 @@ std::vector<Spot> spots_in(Table& tree) {
   return all;
 }
 
-/// Whether a word chooses a mode, as in AUTH=optional.
+/// Whether a word turns something on or off, whatever its key is.
 bool is_switch(std::string_view word) {
-  static const Pattern modes(
+  static const Pattern switches(
       "(?i)^(?:optional|required?|mandatory|prefer(?:red)?|allow(?:ed)?|deny|denied|forbid(?:den)?|strict|"
-      "permissive|relaxed|lenient|always|never|auto(?:matic)?|manual|default|enable|disable|enforced?|"
-      "ignored?|"
-      "skip|active|inactive|open|closed|anonymous|trust|insecure|secure|simple|plain|plaintext|static|"
-      "dynamic|"
-      "local|remote|internal|external|file|memory|verify(?:-\\w+)?|mutual|mtls|sasl|ldap|oauth2?|oidc|saml|"
-      "kerberos|gssapi|digest|hmac|cert(?:ificate)?|scram(?:-sha-\\d+)?)$");
-  return modes.is_in(word);
+      "permissive|always|never|auto(?:matic)?|manual|enable|disable|enforced?|ignored?|skip)$");
+  return switches.is_in(word);
 }
 
-/// Returns the values of keys that address data, such as "region" in partition_key=region. A long one may
-/// still be a secret.
-std::vector<std::string_view> keys_of_data_in(std::string_view text) {
+/// Returns the values that name a mode, as in AUTH=ldap, or that address data, as in partition_key=region.
+std::vector<std::string_view> plain_values_in(std::string_view text) {
+  static const Pattern of_mode(
+      R"((?i)(?:auth|authorization|encrypt)["']?[ \t=:]+["']?)"
+      "(want|need|request|default|anonymous|noauth|open|trust|(?:in)?secure|simple|plain(?:text)?|static|"
+      "local|"
+      "internal|external|file|password|token|opportunistic|verify(?:-ca|-full)?|mutual|mtls|sasl(?:_[a-z]+)?|"
+      "ldap|oauth2?|oidc|saml|kerberos|gssapi|digest|hmac|(?:client-)?cert(?:ificate)?|scram(?:-sha-[0-9]+)?|"
+      "aes-?[0-9]{3})"
+      R"((?:$|[\s"',;&]))");
   static const Pattern of_data(
-      "(?i)(?:^|[^a-z])(?:partition(?:ing)?|shard(?:ing)?|rout(?:e|ing)|sort|range|row|column|primary|"
-      "foreign|"
-      "unique|index|lookup|cache|lock|leader|grouping|dedup[a-z]*|idempotency|ordering|record|map|tag|label|"
-      "topology|affinity|topic|counter)[-_.]?key"
-      R"(["']?[ \t=:]+["']?([\w.:/-]{1,24})(?:$|[\s"',;&]))");
-  return of_data.all_in(text);
+      "(?i)(?:^|[^a-z])(?:partition(?:ing)?|shard(?:ing)?|rout(?:e|ing)|sort|range|hash|row|column|primary|"
+      "foreign|unique|index|lookup|cache|lock|leader|group(?:ing)?|dedup[a-z]*|idempotency|ordering|record|"
+      "message|map|tag|label|topology|affinity|topic|counter)[-_.]?key"
+      R"(["']?[ \t=:]+["']?([a-z_.:/,-]{1,32}[0-9]{0,3})(?:$|[\s"';&]))");
+  std::vector<std::string_view> all = of_mode.all_in(text);
+  std::ranges::copy(of_data.all_in(text), std::back_inserter(all));
+  return all;
 }
 
 /// A reference hides a value from all that compares settings. So fewer values get one than get a mask.
 std::vector<std::string> secrets_at(const Spot& spot) {
   if (!spot.reaches_program) return {};
   const std::string assignment = spot.key + '=' + spot.text;
-  const std::vector<std::string_view> plain = keys_of_data_in(assignment);
+  const std::vector<std::string_view> plain = plain_values_in(assignment);
   std::vector<std::string> all = secrets_in_variable(spot.key, with_masked_references(spot.text));
   std::erase_if(all, [&](const std::string& each) {
     return spot.text.find(each) == std::string::npos || is_switch(each) ||
@@ -163,7 +175,7 @@ std::string conceal_setting(const std::string& setting, NamedSecrets& named) {
   if (key == setting || path.empty() || std::ranges::count(kSectionsWithSecrets, path.front()) == 0)
     return setting;
   const std::string_view typed = after_space(std::string_view(setting).substr(key.size() + 1));
-  std::optional<Node> value = value_of_setting(key, typed, {});
+  std::optional<Node> value = parse_value(typed, {});
   if (!value) return setting;
   const bool is_bare = value->as<Text>() != nullptr && value->as<Text>()->text == typed;
   std::vector<Spot> spots;

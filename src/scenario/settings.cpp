@@ -91,6 +91,12 @@ Table& place_of(Table& tree, const std::vector<std::string_view>& path, const Lo
   throw Misplaced{std::string(kForm)};
 }
 
+/// Reads a value as TOML, or else as plain text. A value or a variable of the nodes keeps its spelling.
+std::optional<Node> value_of_setting(std::string_view key, std::string_view typed, const Location& where) {
+  if (respelled_by_toml(key, typed)) return Node{where, Text{std::string(trimmed(typed)), where}};
+  return parse_value(typed, where);
+}
+
 void apply_one(const std::string& setting, Table& tree, std::vector<Problem>& problems) {
   const Location where{std::string(kPlace) + shortened(setting)};
   name_faults(tree);
@@ -117,11 +123,6 @@ void apply(const std::vector<std::string>& settings, Table& tree, std::vector<Pr
   for (const std::string& setting : settings) apply_one(setting, tree, problems);
   upgrade_old_settings(tree);
   if (!settings.empty()) take_given_secrets(tree);
-}
-
-std::optional<Node> value_of_setting(std::string_view key, std::string_view typed, const Location& where) {
-  if (respelled_by_toml(key, typed)) return Node{where, Text{std::string(trimmed(typed)), where}};
-  return parse_value(typed, where);
 }
 
 /// Whoever writes 10_000 means a number.

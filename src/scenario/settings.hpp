@@ -18,10 +18,6 @@ namespace hearsay::scenario {
 /// messages from start to end.
 void apply(const std::vector<std::string>& settings, Table& tree, std::vector<Problem>& problems);
 
-/// Reads the value of a setting as TOML, or else as plain text. A value or a variable of the nodes keeps its
-/// spelling. Returns nothing if it is neither.
-std::optional<Node> value_of_setting(std::string_view key, std::string_view typed, const Location& where);
-
 /// Returns what TOML would make of a value that keeps its spelling: "1.1" for nodes.values.v=1.10. It returns
 /// nothing for any other setting.
 std::optional<std::string> respelled_by_toml(std::string_view key, std::string_view typed);

@@ -59,18 +59,24 @@ TEST_F(GivenSecret, IsNotComparedByAResumedSweep_WhichSaysSo) {
 TEST_F(GivenSecret, IsNoSwitchAndNoKeyOfData_ButAPlainPasswordIsOne) {
   here({"init", "--node=lone.toml", "--with=calm", "calm.toml", "--set=nodes.env.AUTH=optional",
         "--set=nodes.env.partition_key=region", "--set=nodes.env.REDISCLI_AUTH=swordfish",
-        "--set=nodes.env.UNLOCK_KEY=sesame", "--set=nodes.command=sh lone.sh --routing-key orders.new"});
+        "--set=nodes.env.UNLOCK_KEY=sesame", "--set=nodes.env.DB_PASSWORD=insecure",
+        "--set=nodes.env.PRIMARY_KEY=a8F3kL9qW2zX", "--set=nodes.env.CLIENT_AUTH=need",
+        "--set=nodes.env.RING_KEY=1.10", "--set=nodes.command=sh lone.sh --routing-key orders.new"});
   EXPECT_THAT(file("calm.toml"),
               AllOf(HasSubstr("\"optional\""), HasSubstr("\"region\""), HasSubstr("orders.new"),
                     HasSubstr("<secret:REDISCLI_AUTH>"), HasSubstr("<secret:UNLOCK_KEY>")));
+  EXPECT_THAT(file("calm.toml"), AllOf(HasSubstr("<secret:DB_PASSWORD>"), HasSubstr("<secret:PRIMARY_KEY>"),
+                                       HasSubstr("\"need\""), HasSubstr("\"1.10\"")));
 }
 
 TEST_F(GivenSecret, IsNoSwitch_SoASweepOfAnotherValueRefusesTheStore) {
   const auto sweep = [&](const std::string& mode) {
-    return here({"sweep", "lone.toml", "--loss=0", "--repeat=1", "--set=nodes.env.AUTH=" + mode}).exit_code;
+    return here({"sweep", "lone.toml", "--loss=0", "--repeat=1", "--gate", "--set=nodes.env.AUTH=" + mode})
+        .exit_code;
   };
   EXPECT_EQ(sweep("optional"), 0);
   EXPECT_EQ(sweep("required"), 64);
+  EXPECT_EQ(sweep("made-up-Kq81"), 64);
 }
 
 TEST_F(GivenSecret, IsNamedBesideASavedFailure) {

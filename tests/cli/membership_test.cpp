@@ -74,7 +74,7 @@ TEST_F(Membership, AFigureThatNoRunShowsIsInconclusive) {
       command("run", members("", fault("blink", "kill", "nodes = 2\nat = '1s'\nrestart_after = '1s'") +
                                      expect("detection <= 5s")));
   EXPECT_EQ(ended.exit_code, 2);
-  EXPECT_THAT(ended.out, HasSubstr("each killed node restarted before all had marked it as dead"));
+  EXPECT_THAT(ended.out, HasSubstr("the node restarted before all had marked it as dead"));
 }
 
 TEST_F(Membership, IsNotCheckedIfNoNodeIsLeft) {

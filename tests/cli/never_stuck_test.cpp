@@ -41,6 +41,17 @@ TEST_F(OddInput, AThrottleNeverShortensADelay) {
   }
 }
 
+TEST_F(OddInput, AThrottleKeepsAMessageWhoseDelaysFit) {
+  folder_.write("it.toml", R"(world = "sim"
+cluster.nodes = 2
+gossip = { fanout = 2, rounds = 1, interval = "1s" }
+publish = { versions = 2, interval = "1s", deadline = "3h", entries = 1, writers = 0 }
+fault = [{ kind = "delay", delay = "20m" }, { kind = "throttle", bytes = "2/m", queue = 1, scope = "link" }]
+expect = [{ that = "lost == 0" }]
+)");
+  EXPECT_EQ(here({"run", "it.toml", "--repeat=1"}).exit_code, 0);
+}
+
 TEST_F(OddInput, AFilterReadsADateAlikeInEachTimeZone) {
   folder_.write("it.toml", R"(extends = "lone.toml"
 nodes.invariants.lease = { run = "echo 1782864000", jq = '. == ("2026-07-01T00:00:00Z" | fromdate)' }

@@ -66,7 +66,7 @@ TEST_F(OwnServer, ASavedRunGetsNoFurtherRuns) {
   EXPECT_THAT(ended.out, HasSubstr("in 1 run;"));
 }
 
-TEST_F(OwnServer, MakesOneNewWriteOfEachNode_UnlessAFaultHasEnded) {
+TEST_F(OwnServer, MakesOneNewWriteOfEachNode_UnlessAFaultHasEndedOrAnExpectationAsks) {
   const auto log_with = [this](const std::string& more) {
     const std::string loss = fault("loss", "drop", "probability = '5%'\nprotocol = 'ip'\n" + more);
     const Json result = result_of(
@@ -79,6 +79,7 @@ TEST_F(OwnServer, MakesOneNewWriteOfEachNode_UnlessAFaultHasEnded) {
   };
   EXPECT_THAT(log_with(""), ::testing::AllOf(HasSubstr("stored 12"), ::testing::Not(HasSubstr("stored 13"))));
   EXPECT_THAT(log_with("for = '5s'"), HasSubstr("stored 20"));
+  EXPECT_THAT(log_with(expect("undelivered == 0")), HasSubstr("stored 20"));
 }
 
 TEST_F(OwnServer, AVariableMayBeANumberOrABoolean) {

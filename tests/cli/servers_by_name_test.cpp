@@ -39,6 +39,10 @@ TEST_F(ServersByName, ANameMeansTheServer_UnlessTheCommandIsComplete) {
   EXPECT_THAT(described("nats").err,
               ::testing::AllOf(::testing::HasSubstr(folder_.path("nats-server.")),
                                ::testing::HasSubstr(folder_.path("nats {port} {peers}"))));
+  EXPECT_THAT(
+      hearsay({"run", "nats", "--dry-run"}, {.environment = {"PATH=" + folder_.path(""), "COLUMNS=1000"}})
+          .err,
+      ::testing::HasSubstr("nats means the known server nats-server"));
   EXPECT_EQ(described("nats-server").err.find("means the known server"), std::string::npos);
   EXPECT_THAT(described("nats {port} {peer}").err, ::testing::HasSubstr("listened on no port"));
   EXPECT_THAT(described("alertmanager").out, ::testing::HasSubstr("\"alertmanager --config"));

@@ -130,7 +130,7 @@ TEST_F(StandardJob, OfTheBuiltInNodesCatchesTheLossOfFullExchanges) {
   EXPECT_EQ(check("--quiet").exit_code, 0);
   const Ended red = check("--set=gossip.protocol=push");
   EXPECT_EQ(red.exit_code, 1);
-  EXPECT_THAT(red.out, AllOf(ContainsRegex("✗ .* \\+[0-9] "), ContainsRegex("commit rate +100% ")));
+  EXPECT_THAT(red.out, AllOf(ContainsRegex("✗ .* and [0-9] more "), ContainsRegex("commit rate +100% ")));
 }
 
 }  // namespace

@@ -17,8 +17,8 @@ TEST(Filter, KeepsTheDigitsOfLargeIntegers) {
   EXPECT_THAT(filtered(".id", R"({"id": 18446744073709551557})").lines, ElementsAre("18446744073709551557"));
 }
 
-TEST(Filter, MayHaveManyDigitsInANameOrAComment) {
-  EXPECT_EQ(mistake_in_filter(".peer_12345678901234567890 # 12345678901234567890"), "");
+TEST(Filter, MayHaveManyDigitsInAName) {
+  EXPECT_EQ(mistake_in_filter(".peer_12345678901234567890"), "");
   EXPECT_NE(mistake_in_filter(".id == 12345678901234567890"), "");
 }
 

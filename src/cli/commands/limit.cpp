@@ -87,6 +87,10 @@ int search(const LimitOptions& options) {
   options.outputs.check(rows.front().scenario.files);
   questions::validate_search(rows, options.search);
   tell_notices(rows.front().scenario);
+  if (rows.front().scenario.run.judges_measured)
+    complain(
+        "notice: `limit` proves the rate of each row, so run.bounds = \"measured\" has no effect on its "
+        "search\n");
   runner::catch_interrupts();
   options.outputs.say_line(fmt::format("{}: seed {}, {}, {} from {} to {}", options.path,
                                        rows.front().scenario.seed, scenario::what_runs(rows.front().scenario),

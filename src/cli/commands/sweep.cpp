@@ -1,6 +1,7 @@
 // `hearsay sweep`: a grid of settings, measured row by row into a store that outlives the program.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <exception>
@@ -42,6 +43,7 @@
 #include "runner/worlds.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/reader.hpp"
+#include "scenario/secret_references.hpp"
 #include "scenario/settings.hpp"
 
 namespace hearsay::cli {
@@ -322,6 +324,17 @@ bool has_rows_of_the_first_release(store::Store& store) {
       store.origins(), [](const store::Origin& origin) { return origin.method == measure::Method::first; });
 }
 
+/// A reference in one plan may stand where the other one has a plain setting. A gate must not guess that both
+/// mean the same. Before 0.10, a store spelled its secrets out.
+void refuse_other_setting(const store::Plan& stored, const store::Plan& asked, const SweepOptions& options) {
+  if (stored.scenario == asked.scenario ||
+      scenario::with_references(stored.scenario, scenario::given_secrets()) == asked.scenario)
+    return;
+  throw InputError(fmt::format(
+      "{}: its rows may have had another value of {}, so --gate cannot judge them; use another --store",
+      options.store, fmt::join(scenario::references_in(stored.scenario + asked.scenario), " or ")));
+}
+
 int sweep(const SweepOptions& options, const std::string& program) {
   if (options.shards.shard && !options.rows.judging().empty())
     throw InputError("a shard has only some of the rows; give --gate and --reference to `hearsay merge`");
@@ -337,6 +350,7 @@ int sweep(const SweepOptions& options, const std::string& program) {
   runner::catch_interrupts();
   if (options.shards.shard) return sweep_shard(options, rows, plan);
   store::Store store(options.store, plan);
+  if (options.rows.gate && store.finished() > 0) refuse_other_setting(store.plan(), plan, options);
   const std::optional<std::string> of_numbers = keep_numbers_of(store.plan(), options, rows);
   for (Variant& row : rows) row.scenario.file = store.plan().file;
   options.rows.outputs.say_line(sweep_in_force(store.plan(), rows, options));

@@ -59,6 +59,15 @@ std::filesystem::path program_to_start(const KnownServer& known, std::filesystem
   return !is_on_path(known.runs) && is_on_path(known.upstream) ? known.upstream : known.runs;
 }
 
+std::string notice_on_namesake(const std::string& word, const KnownServer& known,
+                               const std::filesystem::path& started) {
+  return printable(fmt::format(
+      "{0} means the known server {1}, so Hearsay takes its own description of that{2}. If {3} is another "
+      "program, rename it, or give it its address: \"{3} {{port}} {{peers}}\"",
+      word, known.program, started.empty() ? "" : ", and starts " + shell_word(started),
+      shell_word(installed_file(word))));
+}
+
 }  // namespace
 
 std::vector<std::string_view> known_servers() {
@@ -68,13 +77,9 @@ std::vector<std::string_view> known_servers() {
   return names;
 }
 
-std::optional<Namesake> namesake_of(const std::string& word) {
+bool has_common_name(const std::string& word) {
   const std::string name = std::filesystem::path(word).filename();
-  const std::filesystem::path own = installed_file(word);
-  if (describing::program_called(name) == name || own.empty()) return {};
-  const KnownServer* const known = server_called(word);
-  if (known == nullptr) return {};
-  return Namesake{own, known->program, installed_file(program_to_start(*known, word))};
+  return describing::program_called(name) != name && !installed_file(word).empty();
 }
 
 /// The user's path takes the place of the program's name, also where the program is its own client.
@@ -83,6 +88,8 @@ std::optional<std::string> known_description(const std::string& command, bool ne
   const KnownServer* const known = server_called(written.program);
   if (known == nullptr) return {};
   const std::filesystem::path program = program_to_start(*known, written.program);
+  if (needs_program && has_common_name(written.program))
+    tell_once(notice_on_namesake(written.program, *known, installed_file(program)));
   if (needs_program && installed_file(program).empty())
     throw CannotRun(
         program == known->runs

@@ -2,7 +2,6 @@
 
 // The servers whose descriptions come with Hearsay.
 
-#include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,13 +14,8 @@ namespace hearsay::cli {
 /// The names of their programs.
 std::vector<std::string_view> known_servers();
 
-/// An installed program that has the common name of a known server, such as "redis".
-struct Namesake {
-  std::filesystem::path own;
-  std::string_view server;
-  std::filesystem::path of_server;  ///< The description starts this file. It is empty if that is missing.
-};
-std::optional<Namesake> namesake_of(const std::string& word);
+/// Whether a word names an installed program that has the common name of a known server, such as "redis".
+bool has_common_name(const std::string& word);
 
 /// The description of the known server that a command for the shell names, as TOML. It has the command's path
 /// of the program, and its further words. Nothing if the command names none. With `needs_program`, throws

@@ -10,7 +10,6 @@
 #include "base/unicode.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/examples.hpp"
-#include "cli/input/images.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/load.hpp"
 #include "cli/input/notices.hpp"
@@ -30,24 +29,11 @@ bool names_a_description(const std::string& word) {
 
 bool is_installed(const std::string& program) { return !installed_file(program).empty(); }
 
-std::string notice_on(const Namesake& namesake, const std::string& word) {
-  const std::string own = shell_file(namesake.own);
-  return printable(fmt::format(
-      "{} means the known server {}, so Hearsay takes its own description of that{}. If {} is another "
-      "program, rename it, or give it its address: \"{} {{port}} {{peers}}\"",
-      word, namesake.server,
-      namesake.of_server.empty() ? "" : ", and starts " + shell_file(namesake.of_server), own, own));
-}
-
 /// A command that gives a node its address or its peers is complete, so it starts the program that it names.
 std::optional<std::string> text_of_known_server(const std::string& command) {
   static const scenario::Pattern placing(R"(\{(?:address|port|peer|first|nodes))");
   const std::string program = program_in(command).program;
-  if (const std::optional<Namesake> namesake = namesake_of(program)) {
-    if (placing.is_in(command)) return {};
-    tell_once(notice_on(*namesake, program));
-  }
-  return known_description(command);
+  return has_common_name(program) && placing.is_in(command) ? std::nullopt : known_description(command);
 }
 
 questions::Subject subject_of_description(const scenario::Scenario& scenario) {

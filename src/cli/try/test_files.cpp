@@ -158,6 +158,11 @@ std::string TestFiles::text_of(const questions::Test& row, const std::filesystem
                                   name_));
   const bool move_together =
       !path.empty() && (!is_absolute || (is_in_working_folder(name_) && is_in_working_folder(path)));
+  if (is_lost_in_pipe)
+    complain(
+        fmt::format("notice: this test names {} by its absolute path, so it always tests this folder. For a "
+                    "test to commit, give `init` the name of its file\n",
+                    printable(name_)));
   const std::string name = is_lost_in_pipe ? (std::filesystem::current_path() / name_).string() : name_;
   return as_comment(row.comment()) + line_of_extends(name, move_together ? path : "") +
          questions::keys_beyond(*description_, {.rest = scenario::parse_toml(whole, row.name)},

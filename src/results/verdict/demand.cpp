@@ -114,6 +114,10 @@ std::string explain(const Demand& demand, double wrong_fail, const scenario::Sce
     return version.end == measure::End::lost && version.never_entered();
   });
   if (demand.goal.is_measured) seen += ", as measured";
+  if (demand.goal.within != kNever - 1 && demand.goal.within > scenario.publish.deadline &&
+      rate.committed() < rate.versions())
+    seen +=
+        fmt::format("; publish.deadline ends the wait after {}", format_duration(scenario.publish.deadline));
   if (lost > 0) seen += fmt::format("; {} reached no node", lost);
   if (verdict != Verdict::inconclusive) return seen;
   const bool is_in_doubt =

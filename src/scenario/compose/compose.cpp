@@ -106,8 +106,13 @@ class Translation {
     if (nodes_ > kMostProcesses)
       fail(service.where, fmt::format("at most {} containers are possible", kMostProcesses));
     for (const ServiceMount& mount : services_.back().mounts) users_[mount.source] += services_.back().count;
-    for (const std::string& network : networks_of(service))
-      note_unread(project_["networks"][network], "networks", {"name", "external", "ipam"}, ignored_);
+    for (const std::string& name : networks_of(service)) {
+      const Yaml& network = project_["networks"][name];
+      note_unread(network, "networks", {"name", "external", "ipam"}, ignored_);
+      note_unread(network["ipam"], "networks.ipam", {"config"}, ignored_);
+      for (const Yaml& pool : network["ipam"]["config"].items)
+        note_unread(pool, "networks.ipam.config", {"subnet", "ip_range", "gateway"}, ignored_);
+    }
   }
 
   const Service* find(std::string_view name) const {

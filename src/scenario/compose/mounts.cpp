@@ -74,6 +74,7 @@ ServiceMount volume_of(const Yaml& entry, const Project& project, std::set<std::
     fail(entry.where, R"(a volume must have the type "volume", "bind" or "tmpfs", and no "subpath")");
   const Yaml& declared = project["volumes"][source];
   const Yaml& options = declared["driver_opts"];
+  if (options["o"] && options["o"].text != "bind") ignored.insert("the options in volumes.driver_opts.o");
   if (options["o"].text.find("bind") != std::string::npos)
     return bind_mount(options["device"].text, target, entry.where, project);
   note_unread(declared, "volumes", {"name"}, ignored);
@@ -116,7 +117,11 @@ std::vector<ServiceMount> mounts_of(const Yaml& service, const Project& project,
         {mount_at(entry.text.substr(0, colon), entry.where).written.set("temporary", true, entry.where)});
   }
   for (const char* const kind : {"configs", "secrets"})
-    for (const Yaml& entry : list_of(service[kind])) note_unread(entry, kind, {"source", "target"}, ignored);
+    for (const Yaml& entry : list_of(service[kind])) {
+      note_unread(entry, kind, {"source", "target"}, ignored);
+      note_unread(project[kind][entry.is == Yaml::Is::map ? entry["source"].text : entry.text], kind,
+                  {"name", "file", "content", "environment"}, ignored);
+    }
   for (const Yaml& entry : list_of(service["configs"]))
     all.push_back(given_file(entry, "configs", "/", project));
   for (const Yaml& entry : list_of(service["secrets"]))

@@ -93,6 +93,9 @@ void add_environment(const Yaml& service, const Project& project, Table& contain
 std::string restart_policy_of(const Yaml& service) {
   const Yaml& policy = service["deploy"]["restart_policy"];
   if (!policy) return service["restart"].text == "false" ? "no" : service["restart"].text;
+  static const Pattern known("^(?:none|on-failure|any|)$");
+  if (!known.is_in(policy["condition"].text))
+    fail(policy["condition"].where, R"("condition" must be none, on-failure or any)");
   const Yaml& most = policy["max_attempts"];
   return policy["condition"].text == "none"         ? "no"
          : policy["condition"].text == "on-failure" ? "on-failure" + (most ? ':' + text_of(most) : "")
@@ -105,6 +108,7 @@ void note_unread_parts(const Yaml& service, std::set<std::string>& ignored) {
   const Yaml& policy = service["deploy"]["restart_policy"];
   note_unread(policy, "deploy.restart_policy",
               {"condition", policy["condition"].text == "on-failure" ? "max_attempts" : ""}, ignored);
+  if (policy && service["restart"]) ignored.insert("restart beside deploy.restart_policy");
   note_unread(service["healthcheck"], "healthcheck", {"test", "disable"}, ignored);
   for (const Yaml& entry : service["depends_on"].items)
     note_unread(entry, "depends_on", {"condition", is_true(entry["required"]) ? "required" : ""}, ignored);
