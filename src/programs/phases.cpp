@@ -35,7 +35,7 @@ class Phases : private AfterTheRead {
     if (never_ends ||
         std::ranges::any_of(scenario.faults, [](const auto& fault) { return fault.window.every != 0; }))
       calm_since_ = last_;
-    expected_end_ = std::max(lasts_until_, writes_end_) + pace_.stays_right;
+    expected_end_ = std::max(lasts_until_ == kNever ? last_ : lasts_until_, writes_end_) + pace_.stays_right;
   }
 
   OneRun run() try {
