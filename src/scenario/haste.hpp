@@ -68,7 +68,7 @@ struct Haste {
   bool ends_once_settled = false;
   bool waits_for_news = false;  ///< but it waits on for any finding that no full ending has had
 
-  /// The run does not wait for new writes after its last read, if its workload has shown that they arrive.
+  /// The run makes fewer new writes after its last read, if its workload has shown that they arrive.
   bool trusts_workload = false;
 
   /// The run ends at the failure `wanted`. If that is empty, it ends at any that is neither known nor seen.

@@ -82,6 +82,17 @@ TEST_F(OwnServer, MakesOneNewWriteOfEachNode_UnlessAFaultHasEndedOrAnExpectation
   EXPECT_THAT(log_with(expect("undelivered == 0")), HasSubstr("stored 20"));
 }
 
+TEST_F(OwnServer, NodesThatListenOnlyOnLocalhostGetAHint) {
+  const Ended ended =
+      command("run",
+              "cluster.nodes = 2\nclients.quiet = '1s'\npublish.deadline = '1s'\n[nodes]\nport = "
+              "8000\ncommand = '" HEARSAY_SOURCE_DIR
+              "/examples/pusher.py'\nenv = { LISTEN = '127.0.0.1:8000', PEERS = '{peer}:8000', RETRY = 60 }\n"
+              "write = { http = 'PUT /items', body = '[{version}]' }\nread.log = 'stored (\\d+)'\n");
+  EXPECT_EQ(ended.exit_code, 1);
+  EXPECT_THAT(ended.out, HasSubstr("each node listens only on 127.0.0.1"));
+}
+
 TEST_F(OwnServer, AVariableMayBeANumberOrABoolean) {
   const Ended ended =
       command("run", echo("echo got $A $B $C; ", "env = { A = 2, B = true }\nlogs = 'logs'\n"),

@@ -82,6 +82,14 @@ std::string Causes::collision() const {
       folders.empty() ? "" : fmt::format(", or with private = [{}] in [nodes]", quote(*folders.begin())));
 }
 
+std::string Causes::only_localhost() const {
+  return cluster_.nodes() > 1 && !server_.one_host && !server_.one_process &&
+                 std::ranges::all_of(cluster_.stacks(), &host::net::Stack::serves_only_localhost)
+             ? "each node listens only on 127.0.0.1, which its peers cannot reach. Let it listen on "
+               "{address} or 0.0.0.0"
+             : "";
+}
+
 /// All else that programs tried to reach has a port or a path.
 std::set<std::string> Causes::unknown_names() const {
   std::set<std::string> all;

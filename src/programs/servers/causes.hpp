@@ -27,6 +27,7 @@ class Causes {
   /// Each of these is a sentence without its full stop, or empty.
   std::string lacking() const;
   std::string collision() const;
+  std::string only_localhost() const;
 
   /// The folders outside of the current one in which several nodes use one path.
   std::set<std::string> shared_folders() const;

@@ -111,7 +111,7 @@ class Packets final : public Transport {
     if (has_containers_) add_services(found.traffic.services);
     if (has_no_faults_) found.traffic.seeds = seeds_of(cluster_);
     if (checks::mistakes_in(found).empty()) return;
-    for (const std::string& cause : {causes_.lacking(), causes_.collision()})
+    for (const std::string& cause : {causes_.lacking(), causes_.collision(), causes_.only_localhost()})
       if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .flaw = checks::kOfMachine});
   }
   std::string explained(const std::string& error) const override {

@@ -51,6 +51,16 @@ std::optional<Address> Stack::listener_at(std::uint16_t port) const {
   return {};
 }
 
+bool Stack::serves_only_localhost() const {
+  bool serves = false;
+  for (const auto& [port, socket] : bound_) {
+    if (!(socket->protocol() == Protocol::tcp ? socket->is_listening() : socket->chose_port_)) continue;
+    if (socket->local().ip != Address::localhost().ip) return false;
+    serves = true;
+  }
+  return serves;
+}
+
 std::vector<std::uint16_t> Stack::ports(Protocol protocol) const {
   std::vector<std::uint16_t> ports;
   for (const auto& [port, socket] : bound_) {

@@ -112,6 +112,9 @@ class Stack {
   /// The ports that have a TCP listener, or a UDP socket that was bound to them; ascending.
   std::vector<std::uint16_t> ports(Protocol protocol) const;
 
+  /// Whether it has such ports, and all of them are bound to 127.0.0.1.
+  bool serves_only_localhost() const;
+
   /// The ports that have ever had a TCP listener.
   const std::set<std::uint16_t>& had_listener() const { return had_listener_; }
 
