@@ -52,7 +52,8 @@ def push(peer: str, numbers: set[int]) -> bool:
     body = json.dumps(sorted(numbers))
     try:
         with socket.create_connection(address_of(peer), timeout=2) as connection:
-            connection.sendall(f"PUT /items HTTP/1.1\r\nHost: {peer}\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+            head = f"PUT /items HTTP/1.1\r\nHost: {peer}\r\nContent-Length: {len(body)}\r\n\r\n"
+            connection.sendall((head + body).encode())
             return connection.recv(1000).startswith(b"HTTP/1.1 200")
     except OSError:
         return False

@@ -225,7 +225,8 @@ def main(hearsay: str, compose: str) -> int:
         script = Path(__file__).with_name("image.py")
         subprocess.run([sys.executable, script, top / "busybox.tar"], check=True)
         # The service with this image takes the variable away.
-        subprocess.run([sys.executable, script, top / "mode.tar", 'config={"Env": ["PATH=/bin", "MODE=x"]}'], check=True)
+        with_mode = 'config={"Env": ["PATH=/bin", "MODE=x"]}'
+        subprocess.run([sys.executable, script, top / "mode.tar", with_mode], check=True)
         (top / "show").write_text(SHOW)
         (top / "show").chmod(0o755)
         for name, files in CASES.items():
