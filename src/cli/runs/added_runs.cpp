@@ -54,7 +54,7 @@ std::uint64_t AddedRuns::affordable_runs(std::size_t index, const measure::Outco
                             [this](const auto& each) { return is_program(each) && may_add(each); }));
   const std::uint64_t own = merged.programs->effort.unshared().calls;
   const std::uint64_t shared = merged.programs->effort.total().calls - own;
-  const std::uint64_t budget = calls_left_ / sharers;
+  const std::uint64_t budget = calls_left_ / std::max<std::uint64_t>(sharers, 1);
   return (budget - std::min(budget, shared)) * merged.runs / std::max<std::uint64_t>(own, 1);
 }
 
