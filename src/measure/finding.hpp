@@ -47,6 +47,9 @@ struct Scope {
 
   Tick since = kNever;  ///< it may have begun this early; kNever: it began at `until`
   Tick until = kNever;  ///< when it was seen; kNever: at the moment of the finding
+
+  /// A running peer has the data that a node lacks. So no loss of power explains it.
+  bool is_repairable = false;
 };
 
 /// Something that a program of the user did wrong.
@@ -91,6 +94,10 @@ struct Finding {
   /// Other signatures whose entries accept it, since an earlier release named it or its parts so.
   std::set<std::string> old_signatures = {};
 
+  /// Release 0.10 tolerated this finding, or named it otherwise. This is the signature that it gave instead.
+  /// It is empty if that release reported nothing.
+  std::optional<std::string> former_signature = {};
+
   std::optional<bool> needs_a_fault = {};  ///< of a symptom
 
   // What it causes, or what has caused it.
@@ -113,6 +120,11 @@ struct Finding {
       {};  ///< Each pair of lines between which a race with this signature happened.
 
   bool lacks_frame() const { return ending && !frame; }
+
+  void set_former_signature(const std::string& signature) {
+    former_signature = signature;
+    if (!signature.empty()) old_signatures.insert(signature);
+  }
 };
 
 /// Counts findings as their figure does.

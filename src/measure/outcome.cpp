@@ -112,6 +112,7 @@ void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::u
   merge(into->maelstrom, next->maelstrom);
   for (const auto& [message, has_held] : next->sometimes) into->sometimes[message] |= has_held;
   into->unjudged.merge(next->unjudged);
+  into->redefined.merge(next->redefined);
   std::erase_if(into->inapplicable,
                 [&others = next->inapplicable](const auto& each) { return !others.contains(each.first); });
   for (const auto& [bound, why] : next->bounds)

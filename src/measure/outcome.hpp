@@ -255,6 +255,9 @@ struct Programs {
   /// Why nothing in any run could have raised a figure, by its name.
   std::map<std::string, std::string, std::less<>> inapplicable = {};
 
+  /// Release 0.10 would have given these figures another value in some run. Stores do not keep this.
+  std::set<std::string, std::less<>> redefined = {};
+
   /// What a container did until the end of a run.
   struct Service {
     bool has_finished = false;  ///< It has exited with 0.

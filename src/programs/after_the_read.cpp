@@ -27,6 +27,24 @@ void AfterTheRead::rest() {
   }
 }
 
+/// Without faults, no yardstick tells a flood from a program that is busy by design.
+bool AfterTheRead::may_flood() const {
+  return scenario_.programs.server && scenario_.clients.budget && !scenario_.faults.empty() &&
+         !scenario_.programs.is_second_run;
+}
+
+/// The run without faults gets the same budget. If that is too small for it, too, nobody is blamed.
+void AfterTheRead::look_for_flood() {
+  if (has_failed_ || interrupted_ || !has_spent_budget() || !flood_meter_.is_high()) return;
+  const std::optional<history::Calm> calm =
+      second_runs_.calm(scenario_.cluster.nodes, true, now(), scenario_.clients.budget);
+  std::optional<measure::Finding> flood = calm ? flood_meter_.flood_beside(*calm) : std::nullopt;
+  if (!flood) return;
+  world_.found().add(checks::kCrashes, *std::move(flood));
+  world_.found().cut_short = false;  // No larger budget would help.
+  has_failed_ = true;
+}
+
 /// Returns the size of a cluster without faults that can serve as a yardstick.
 NodeId AfterTheRead::nodes_up() {
   NodeId up = 0;

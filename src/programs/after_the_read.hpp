@@ -5,6 +5,7 @@
 
 #include <optional>
 
+#include "programs/checks/flood.hpp"
 #include "programs/second_runs.hpp"
 #include "programs/stepper.hpp"
 
@@ -14,10 +15,15 @@ class AfterTheRead : protected Stepper {
  protected:
   AfterTheRead(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript,
                RunOnce run_control)
-      : Stepper(scenario, observer, transcript), second_runs_(scenario, std::move(run_control)) {}
+      : Stepper(scenario, observer, transcript), second_runs_(scenario, std::move(run_control)) {
+    if (may_flood()) world_.history().tell(flood_meter_);
+  }
 
   void rest();
   void write_again();
+
+  /// Adds a failure if a flood has spent the budget of the run.
+  void look_for_flood();
 
   /// A run without faults uses only these two parts of `write_again`.
   void write_once();
@@ -28,6 +34,7 @@ class AfterTheRead : protected Stepper {
   bool has_ended_early_ = false;
 
  private:
+  bool may_flood() const;
   NodeId nodes_up();
   bool has_new_failure();
   bool needs_last_writes();
@@ -40,6 +47,7 @@ class AfterTheRead : protected Stepper {
   void measure_calm_writes(Duration wait);
 
   std::optional<history::CalmWrites> calm_writes_;
+  checks::FloodMeter flood_meter_{world_.history()};
 };
 
 }  // namespace hearsay::programs

@@ -29,6 +29,7 @@ class KeyTimeline {
       stamps_[slot] = {holdings_.write(slot).asked, 0, Version{slot} + 1};
       if (holdings_.write(slot).deletes) deletes_.push_back(slot);
     }
+    if (history.lives().are_owners()) return;  // One node has taken these writes in order.
     for (int pass = 0; pass < 2; ++pass)
       for (NodeId node = 0; node < holdings_.nodes(); ++node) order_by_reads(node);
     order_by_end();

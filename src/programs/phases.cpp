@@ -135,7 +135,10 @@ class Phases : private AfterTheRead {
 
   void run_phases(std::initializer_list<void (Phases::*)()> phases) try {
     for (const auto phase : phases)
-      if (goes_on()) (this->*phase)();
+      if (goes_on()) {
+        (this->*phase)();
+        look_for_flood();
+      }
   } catch (const host::Abandoned&) {
     interrupted_ = true;
   }

@@ -79,13 +79,15 @@ OneRun SecondRuns::run_shared(const Scenario& calm) {
 
 // ---- Yardsticks.
 
-std::optional<history::Calm> SecondRuns::calm(NodeId nodes, bool has_writes, Duration age) try {
+std::optional<history::Calm> SecondRuns::calm(NodeId nodes, bool has_writes, Duration age,
+                                              std::optional<std::uint64_t> budget) try {
   Scenario calm = prepare(scenario_, {Purpose::calm_traffic});
   if (calm.programs.groups.empty() && calm.network.groups.empty()) calm.cluster.nodes = nodes;
   calm.seed = 1;
   if (has_writes) calm.run.length = (age / kMinute + 1) * kMinute;
   calm.programs.meters_usage = has_writes;
   calm.clients = {.count = scenario_.clients.count, .reads = 0};
+  calm.clients.budget = budget;
   calm.programs.durable = true;
   calm.publish.deadline = kMinute;
   if (!has_writes || calm.publish.versions == 0) {

@@ -33,7 +33,8 @@ class SecondRuns {
 
   /// What a cluster of this size does without faults, on the same links. It has either no writes, or the same
   /// ones and at least this age. Nothing if such a cluster does not run, or if the run is interrupted.
-  std::optional<history::Calm> calm(NodeId nodes, bool has_writes, Duration age);
+  std::optional<history::Calm> calm(NodeId nodes, bool has_writes, Duration age,
+                                    std::optional<std::uint64_t> budget = {});
 
   /// How many nodes take a write without faults.
   NodeId writers();

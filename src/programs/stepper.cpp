@@ -23,8 +23,7 @@ engine::Progress::Stage stage_of(history::Phase phase) {
 
 /// Call this after each step.
 void Stepper::watch() {
-  if (const std::optional<std::uint64_t>& budget = scenario_.clients.budget)
-    world_.found().cut_short = world_.found().work > *budget + extra_budget_;
+  world_.found().cut_short = has_spent_budget();
   if (const std::optional<scenario::TrafficLimit>& limit = scenario_.programs.traffic_limit) end_at(*limit);
   if (std::optional<measure::Finding> flood = world_.transport().flood()) {
     note(flood->text + " at " + shown_time(now()), flood->flaw, flood->node, {measure::Symptom::crash});

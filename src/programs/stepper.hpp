@@ -23,6 +23,10 @@ class Stepper {
   Tick now() const { return world_.now(); }
   bool goes_on() { return !interrupted_ && !has_failed_ && !world_.found().cut_short; }
 
+  bool has_spent_budget() {
+    return scenario_.clients.budget && world_.found().work > *scenario_.clients.budget + extra_budget_;
+  }
+
   /// Goes on until `end`, or until the time that `may_end` returns.
   void step_until(Tick end, auto may_end) {
     for (Tick until = 0; goes_on() && (until = std::min(end, may_end())) > now();) {

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "programs/checks/excusing.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/workload/kinds.hpp"
 
 namespace hearsay::programs {
@@ -89,12 +90,12 @@ void Timeline::take(const history::NodeChange& change) {
 bool Timeline::is_judged(Slot slot, const std::vector<NodeId>& witnesses) const {
   const history::Debt debt = history_.debts().of(slot, witnesses);
   if (debt.sure.empty()) return !debt.unsure && debt.is_owed && debt.behind.empty();
-  const measure::Finding lack = {.at = history_.phase().at,
-                                 .scope = history_.debts().scope_of(slot, debt.sure)};
+  measure::Finding lack = {.at = history_.phase().at, .scope = history_.debts().scope_of(slot, debt.sure)};
+  lack.scope.is_repairable = false;  // The finding tells that.
   return checks::excuses_for(lack, history_.excuses().all()).empty();
 }
 
-Spread Timeline::spread() const {
+Spread Timeline::spread(std::span<const measure::Finding> findings) const {
   const history::Holdings& holdings = history_.holdings();
   const workload::Kind& kind = workload::kind_of(scenario_);
   Spread spread = {.happenings = all_,
@@ -107,6 +108,9 @@ Spread Timeline::spread() const {
                                                            : !is_judged(slot, witnesses));
     spread.entries.push_back(holdings.write(slot).node);
   }
+  for (const measure::Finding& finding : findings)
+    if (finding.scope.is_repairable && finding.figure == checks::kMissing && finding.version > 0)
+      spread.is_unseen.at(static_cast<Slot>(finding.version - 1)) = false;
   if (scenario::is_map(scenario_)) add_map(history_, spread);
   std::ranges::stable_sort(spread.happenings, {}, &Happening::at);
   if (scenario::is_map(scenario_)) return spread;

@@ -49,7 +49,8 @@ class Timeline final : public history::Observer {
 
   void observe(const history::Record& record) override;
 
-  Spread spread() const;
+  /// `findings` are those of the end of the run.
+  Spread spread(std::span<const measure::Finding> findings) const;
 
  private:
   struct Node {

@@ -299,7 +299,7 @@ measure::Outcome World::conclude(bool interrupted, bool is_whole, Tick calm_sinc
         return each.effect != scenario::Effect::settles &&
                (has_fallen() ? each.window.at > fell_at_ : control_.is_settling());
       }));
-  measure::Outcome outcome = outcome_of(scenario_, timeline_.spread(),
+  measure::Outcome outcome = outcome_of(scenario_, timeline_.spread(found_.findings),
                                         {network_, ledger_, observer_, events_}, end, interrupted, found_);
   outcome.world =
       std::string(transport_of(scenario_).world) + (cluster_.is_virtual() ? " in virtual time" : "");

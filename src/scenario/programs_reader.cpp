@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <string>
 #include <string_view>
 
@@ -40,10 +41,6 @@ void check_owners(const Programs& programs, Fields& fields) {
   const auto shows_only_news = [](const Server* each) { return each->read && each->read->every == 0; };
   if (!programs.server || !programs.server->read)
     fields.refuse(owned, R"(needs a server with "write" and "read")");
-  else if (programs.workload == kWorkloadOfMaps)
-    fields.refuse(
-        owned,
-        R"(cannot be combined with {key} in "write": give each entry a key of its own, with {version})");
   else if (std::ranges::any_of(servers_in(programs), shows_only_news))
     fields.refuse(owned,
                   R"(needs "every" in "read": only a whole answer shows what a node no longer serves)");
@@ -179,9 +176,15 @@ Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const
   fields.finish();
   if (top.find("nodes") == nullptr) top.refuse(*table, "needs [nodes]: only programs have clients");
   for (const std::string_view key : {"count", "reads", "deltas"})
-    if (const Member* member = fields.find(key); member != nullptr && scenario.programs.server)
+    if (const Member* member = fields.find(key);
+        member != nullptr && scenario.programs.server && !(key == "count" && scenario.programs.owned))
       fields.refuse(*member,
                     "is not for servers: \"write\" and \"read\" in [nodes] say what their clients do");
+  const auto takes_writes = [&](NodeId node) { return duties_of(scenario.programs, node).takes_writes; };
+  if (clients.count && scenario.programs.owned &&
+      std::ranges::none_of(std::views::iota(NodeId{0}, std::min(*clients.count, scenario.cluster.nodes)),
+                           takes_writes))
+    fields.refuse(*fields.find("count"), "is too small: none of the first nodes takes writes");
   if (scenario.programs.server) return clients;
   const auto workload = std::ranges::find(known.workloads, scenario.programs.workload, &KnownWorkload::name);
   if (clients.deltas.empty() || workload == known.workloads.end()) return clients;

@@ -203,6 +203,7 @@ class ScenarioReader {
     Publish& publish = scenario_.publish;
     const auto& keys = declared<PublishKeys>();
     fields.read(keys.keys, publish.keys);
+    if (scenario_.programs.owned) publish.keys = std::max(publish.keys, members_.nodes.value_or(1));
     const bool wrong = fields.take(keys.entries) != nullptr &&
                        !fields.read_as(keys.entries, whole_number(0, publish.keys, 1), publish.entries);
     fields.read(keys.writers, publish.writers, context_);

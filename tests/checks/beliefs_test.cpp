@@ -43,6 +43,26 @@ class BeliefsOfThree : public ::testing::Test {
   measure::Programs found_;
 };
 
+TEST_F(BeliefsOfThree, ANodeReturnsAlsoAtAPeerThatMarkedItDeadBeforeItDied) {
+  cut_off(0, true, 5);
+  believes(0, 2, false, 10);
+  beliefs_.went_down(2, 20 * kSecond);
+  believes(1, 2, false, 25);
+  cut_off(0, false, 60);
+  believes(0, 2, true, 61);
+  believes(0, 2, false, 66);
+  EXPECT_EQ(figure(kReturns).sum, 1);
+  EXPECT_EQ(found_.findings_of(kWarning).at(0).flaw.kind, kComesBack.kind);
+  EXPECT_EQ(found_.count_of(kMistaken), 0U);
+}
+
+TEST_F(BeliefsOfThree, LateNewsOfAnUnknownLifeIsNoReturn) {
+  beliefs_.lacks_new_life(0, 2, 10 * kSecond);
+  beliefs_.went_down(2, 11 * kSecond);
+  believes(0, 2, true, 12);
+  EXPECT_EQ(figure(kReturns).sum, 0);
+}
+
 TEST_F(BeliefsOfThree, DetectionWaitsForTheLastNode) {
   beliefs_.went_down(2, 10 * kSecond);
   believes(0, 2, false, 12);

@@ -96,16 +96,23 @@ TEST_F(Debts, AnEmptiedNodeMayLackThePastOrStayOutside) {
 TEST_F(Debts, AProgramThatIsNotDurableOwesWhatIsWrittenAfterwards) {
   const NodeChange killed = end(NodeChange::Way::kill);
   EXPECT_EQ(found_after(killed, {1, 2, 3}, false), Figures());
-  EXPECT_EQ(found_after(killed, {2, 3}, false), Figures()) << "the others may need a moment to take it back";
+  EXPECT_EQ(found_after(killed, {2, 3}, false), Figures{"behind"})
+      << "the others may need a moment to take it back";
   EXPECT_EQ(found_after(killed, {1, 3}, false), Figures{"missing"});
   EXPECT_EQ(found_after(killed, {}, false), Figures{"missing"});
 }
 
-TEST_F(Debts, ALossOfPowerExcusesOnlyIfItTookSomething) {
-  NodeChange off = end(NodeChange::Way::power_off);
-  EXPECT_EQ(found_after(off, {1, 2, 3}), Figures{"missing"});
-  off.lost = "a file";
-  EXPECT_EQ(found_after(off, {1, 2, 3}), Figures{"unsynced"});
+TEST_F(Debts, ALossOfPowerExcusesOnlyWhatItTook) {
+  for (const bool takes_data : {false, true}) {
+    run_ = std::make_unique<Written>(changing(true));
+    versions_ = 0;
+    write(1, 2);
+    NodeChange off = end(NodeChange::Way::power_off);
+    off.lost = takes_data ? "a file" : "";
+    go_down(2, 2, off);
+    come_back(2, 4);
+    EXPECT_EQ(found_with({{0, {}}, {1, {}}, {2, {}}}), Figures{takes_data ? "unsynced" : "gone"});
+  }
 }
 
 TEST_F(Debts, AVersionThatOnlyDeadNodesHadIsNotJudged) {

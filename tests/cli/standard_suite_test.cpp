@@ -41,14 +41,23 @@ class StandardJob : public ::testing::Test {
   Folder folder_;
 };
 
+TEST_F(StandardJob, AWriteFallsIntoThePowerBlip) {
+  folder_.write("forgetful.py", text_of(HEARSAY_SOURCE_DIR "/tests/programs/forgetful.py"));
+  folder_.write("it.toml", text_of(HEARSAY_SOURCE_DIR "/tests/support/released/unnoticed.toml"));
+  ASSERT_EQ(here({"init", "--node=it.toml", "--with=power-blip", "blip.toml"}).exit_code, 0);
+  // This server sends each write once, so the node misses just that one.
+  EXPECT_THAT(here({"run", "blip.toml", "--repeat=1"}).out, HasSubstr("not checked: 1 write that node 2"));
+}
+
 TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
-  EXPECT_THAT(init().out, AllOf(HasSubstr("created 17 scenarios"),
+  EXPECT_THAT(init().out, AllOf(HasSubstr("created 18 scenarios"),
                                 ContainsRegex("The baseline takes about .* of processor time"),
                                 Not(HasSubstr("Polling")), HasSubstr("left out: it needs at least 4 members"),
                                 HasSubstr(" check suite --baseline suite/baseline.json --update\n")));
   EXPECT_THAT(file("suite/loss.toml"),
               AllOf(HasSubstr("extends = \"../server.toml\""), HasSubstr("protocol = \"ip\""),
                     HasSubstr("age = \"0s..30s\""), Not(HasSubstr("command"))));
+  EXPECT_THAT(file("suite/empty-folder.toml"), HasSubstr("state = \"wipe\""));
   const auto check = [this](std::vector<std::string> words) {
     words.insert(words.begin(), {"check", "suite/dead-machine.toml", "suite/short-pauses.toml"});
     return here(words);

@@ -123,7 +123,7 @@ class Played {
                                  told.versions, false, line});
   }
 
-  Spread spread() const { return timeline_.spread(); }
+  Spread spread() const { return timeline_.spread({}); }
   bool has_settled() const { return checks_.settles() <= now_; }
 
  private:

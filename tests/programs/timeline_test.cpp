@@ -39,7 +39,7 @@ class AsProgram final : public engine::Observer, measure::EventSink {
   measure::Outcome outcome(Tick end) {
     engine::Observer nobody;
     EventLog unused(nullptr);
-    return outcome_of(scenario_, timeline_.spread(), {network_, ledger_, nobody, unused}, end, false, {});
+    return outcome_of(scenario_, timeline_.spread({}), {network_, ledger_, nobody, unused}, end, false, {});
   }
 
  private:

@@ -100,9 +100,9 @@ auto parts(const std::optional<measure::Served>& served) {
 
 auto parts(const std::optional<measure::Programs>& programs) {
   const auto& [findings, figures, unanswered, busy, repeats, lacking, cut_short, work, service_messages,
-               precision, maelstrom, unjudged, inapplicable, traffic, builds, phrases, stack, filter_error,
-               healed, has_fallen, effort, waits, upheld, refuted, concluded, sometimes, journal, bounds] =
-      programs.value_or(measure::Programs{});
+               precision, maelstrom, unjudged, inapplicable, redefined, traffic, builds, phrases, stack,
+               filter_error, healed, has_fallen, effort, waits, upheld, refuted, concluded, sometimes,
+               journal, bounds] = programs.value_or(measure::Programs{});
   static_cast<void>(std::tie(unjudged, traffic, sometimes, journal));
   const auto& [operations, answered, messages, stable, stale, lost, median, p95, p99, max] = maelstrom;
   return std::tuple(programs.has_value(), parts(findings), figures, unanswered, busy, repeats, lacking,

@@ -38,6 +38,7 @@ double seconds_to_judge(bool is_map, std::uint32_t operations) {
       history.add(history::NodeChange{0, node, what});
   history.add(history::PhaseChange{0, history::Phase::load});
   std::map<std::uint32_t, Slot> served;
+  workload::KeyChooser keys(scenario, kJudgedNodes);
   Tick now = 0;
   for (Slot slot = 0; slot < operations; ++slot, now += scenario.publish.interval) {
     history::Operation write = {.function = history::Operation::Function::write,
@@ -45,7 +46,7 @@ double seconds_to_judge(bool is_map, std::uint32_t operations) {
                                 .number = slot + 1U,
                                 .version = slot + 1,
                                 .invoked = now};
-    workload::give_key(scenario, write);
+    keys.give_key(write, write.node);
     history.add(write);
     write.completed = now;
     write.result = history::Operation::Result::ok;
@@ -61,7 +62,7 @@ double seconds_to_judge(bool is_map, std::uint32_t operations) {
   }
   history.add(history::PhaseChange{now, history::Phase::end});
   checks.conclude();
-  HEARSAY_CHECK(found.findings.empty() && timeline.spread().entries.size() == operations,
+  HEARSAY_CHECK(found.findings.empty() && timeline.spread({}).entries.size() == operations,
                 "the history is correct");
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
 }

@@ -50,7 +50,7 @@ std::vector<std::string> other_origins(store::Store& store, const std::string& p
       lines.back() += " Its commits and latencies of programs have another meaning than today.";
     if (method < measure::Method::third)
       lines.back() += " Its coverage, and its metrics of programs, may have another meaning than today.";
-    if (method < measure::Method::present)
+    if (method < measure::Method::fifth)
       lines.back() +=
           " For built-in nodes, its live latencies may hold the machine's lag, and its coverage after a "
           "restart may be lower.";

@@ -21,7 +21,10 @@ void Beliefs::restarted(NodeId node, Tick now) {
   if (std::exchange(own.is_awaited, false))
     break_off(node, own.killed, now, waits_.detections, waits_.detection);
   own.runs = true;
-  for (NodeId other = 0; other < count(); ++other) pair(other, node).returns.clear();
+  for (NodeId other = 0; other < count(); ++other) {
+    pair(other, node).returns.clear();
+    pair(other, node).was_early = false;
+  }
   healed(fmt::format("node {} restarted", node), now);
 }
 
@@ -52,6 +55,7 @@ void Beliefs::went_down(NodeId node, Tick now) {
                   .last_to_see = before.is_leaving() ? before.last_to_see : kInitiator,
                   .left = std::min(before.left, now)};
   for (NodeId about = 0; about < count(); ++about) {
+    could_return_ |= !are_partial_ && !pair(about, node).is_alive && pair(about, node).declared != kNever;
     pair(node, about).is_alive = false;
     pair(node, about).declared = kNever;
     pair(node, about).is_known = !sees_only_news_;
@@ -137,12 +141,15 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
   const bool was_known = std::exchange(between.is_known, true);
   if (node == about || (std::exchange(between.is_alive, is_alive) == is_alive && was_known)) return;
   has_changed_ = true;
-  between.lacks_new_life = false;
+  const bool lacked_new_life = std::exchange(between.lacks_new_life, false);
   if (!has_begun_ || (are_partial_ && !is_alive && nodes_[about].runs)) return;
   if (is_alive) {
-    if (!are_partial_ && !nodes_[about].runs && between.declared != kNever &&
-        between.declared >= nodes_[about].left) {
+    if (const bool is_early = between.declared < nodes_[about].left; !are_partial_ && !nodes_[about].runs &&
+                                                                     between.declared != kNever &&
+                                                                     !(is_early && lacked_new_life)) {
       between.returns.push_back(now);
+      between.was_early |= is_early;
+      has_early_return_ |= is_early;
       ++returns_;
     }
     if (nodes_[about].is_new) nodes_[about].last_to_see = node;

@@ -143,6 +143,7 @@ class Beliefs {
     bool is_known = true;
     bool lacks_new_life = false;     // If so, `declared` is the time at which that began.
     std::vector<Tick> returns = {};  // when it took the dead node for alive again
+    bool was_early = false;          // It had marked that node as dead before it died, and then as alive.
   };
 
   /// The figures, and the longest case of each wait.
@@ -203,7 +204,8 @@ class Beliefs {
   measure::Tally unnoticed_pauses_;
   measure::Tally unnoticed_long_pauses_;
   std::int64_t returns_ = 0;
-  bool could_return_ = false;  // Some node has seen another one dead while that was down.
+  bool has_early_return_ = false;  // Release 0.10 did not count those.
+  bool could_return_ = false;      // Some node has seen another one dead while that was down.
   std::int64_t false_deaths_ = 0;
   std::optional<Case> first_false_death_;
   std::optional<Case> death_after_step_;  // from the step until the death

@@ -180,13 +180,17 @@ std::optional<measure::Finding> Beliefs::returns_of(NodeId about, Tick since, st
                                  : fmt::format("{} times, from {} to {}", times.size(),
                                                shown_time(times.front()), shown_time(times.back()));
     std::set<Fate> blamed;
-    return measure::Finding{
-        .text = fmt::format("a dead node comes back: {}. Node {} saw that, but marked it alive again {}",
-                            kill_of(about, outages, blamed), node, when),
+    const bool was_early = pair(node, about).was_early;
+    measure::Finding finding = {
+        .text = fmt::format("a dead node comes back: {}. Node {} {}, but marked it alive again {}",
+                            kill_of(about, outages, blamed), node,
+                            was_early ? "had marked it dead even before" : "saw that", when),
         .flaw = kComesBack,
         .node = node,
         .at = times.front(),
         .blamed = blamed};
+    if (was_early && times.size() <= least) finding.set_former_signature(least == 1 ? "" : kComesBack.kind);
+    return finding;
   }
   return {};
 }
@@ -292,6 +296,8 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
     if (mistake) {
       mistake->scope = {{measure::Symptom::belief}, {{about}, nodes}};
       mistake->mark = how_it_went(about, nodes.front(), outages);
+      if (const Pair& between = pair(nodes.front(), about); between.was_early && between.returns.size() == 1)
+        mistake->set_former_signature(fmt::format("{}: {}", kNeverSeenDead.kind, mistake->mark));
       found.add(kMistaken, *mistake);
     } else if (!warning) {
       warning = returns_of(about, 0, 1, outages);
@@ -311,6 +317,7 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
     found.measure(kUnnoticedLongPause) += unnoticed_long_pauses_;
   }
   found.measure(kReturns).add(returns_);
+  if (has_early_return_) found.redefined.emplace(kReturns);
   if (!could_return_ && returns_ == 0)
     found.inapplicable.emplace(
         kReturns, are_partial_ ? "the views are partial" : "no node was marked dead while it was down");

@@ -51,6 +51,10 @@ measure::Finding Blame::why_missing(Slot slot, const std::vector<NodeId>& lackin
   std::string text = fmt::format("node {} lacks {} at the end: {}", node, name_of(slot), seen.text);
   if (lacking.size() == 2) text += ". Another node lacks it, too";
   if (lacking.size() > 2) text += fmt::format(". {} other nodes lack it, too", lacking.size() - 1);
+  if (const std::vector<NodeId> sources = history_.debts().sources_of(slot);
+      !sources.empty() && holdings_.holder(node).killed != kNever)
+    text +=
+        fmt::format(". {} {} it", capitalized(nodes_in_words(sources)), sources.size() == 1 ? "has" : "have");
   return finding(text, seen, slot, node);
 }
 

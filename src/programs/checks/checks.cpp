@@ -7,6 +7,7 @@
 #include "base/shown.hpp"
 #include "programs/checks/excusing.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/flood.hpp"
 #include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
 
@@ -86,6 +87,7 @@ void Checks::conclude(measure::Programs& found) const {
     if (const Figure* const figure = figure_named(finding.figure); figure != nullptr && figure->is_symptom)
       finding.needs_a_fault = has_faults;  // until a run without faults shows it, too
   }
+  limit_repairs(scenario_, history_.excuses().all(), found.findings);
 }
 
 void Checks::conclude() {
@@ -191,6 +193,26 @@ void Checks::finish(const std::string& why_broken_off) {
                                                         : why_broken_off);
     if (!is_blinded(*entry.kind, found_)) entry.check->finish(found_);
     drop_blind_times(*entry.kind);
+  }
+  limit_repairs(scenario_, history_.excuses().all(), found_.findings);
+  if (!has_concluded_ && std::ranges::any_of(found_.findings, is_flood)) warn_of_open_mistakes();
+}
+
+/// A flood ends a run before its recovery period is over. What is wrong by then might still have mended, so
+/// it only warns.
+void Checks::warn_of_open_mistakes() {
+  const Tick calm_since = history_.disturbances().calm_since();
+  if (calm_since == kNever) return;
+  measure::Programs open;
+  conclude(open);
+  std::set<std::string> kinds;
+  for (measure::Finding& mistake : judge(scenario_, open.findings, history_.excuses().all()).failures()) {
+    if (!kinds.insert(mistake.flaw.kind).second) continue;
+    mistake.text = fmt::format("when the flood ended the run, {} after the faults, this was still wrong: {}",
+                               shown_time(history_.phase().at - calm_since),
+                               mistake.observed.empty() ? mistake.text : mistake.observed);
+    mistake.lacking = 0;
+    found_.add(kWarning, std::move(mistake));
   }
 }
 

@@ -96,6 +96,7 @@ class Checks {
   void add_kept(std::vector<measure::Finding>& findings) const;
   bool is_blinded(const Kind& kind, measure::Programs& found) const;
   void drop_blind_times(const Kind& kind);
+  void warn_of_open_mistakes();
   void judge_nothing(const Kind& kind, const std::string& why);
 
   const scenario::Scenario& scenario_;

@@ -15,7 +15,6 @@
 namespace hearsay::checks {
 namespace {
 
-constexpr std::string_view kDataRecovery = "data_recovery";
 constexpr std::string_view kSlowData = "slow_data";
 
 class DataRecovery final : public Check {
@@ -44,6 +43,7 @@ class DataRecovery final : public Check {
   void conclude(measure::Programs& found) const override {
     if (calm_since() == kNever)
       return found.cannot_judge(kDataRecovery, history_.disturbances().why_never_calm());
+    measure_refills(found);
     if (holdings_.acknowledged() == 0 || holdings_.write(0).asked >= calm_since())
       return found.cannot_judge(kDataRecovery, "no node acknowledged a write before the faults ended");
     const bool stays_wrong = std::ranges::any_of(found.findings, [](const measure::Finding& each) {
@@ -80,6 +80,24 @@ class DataRecovery final : public Check {
         .node = delay.writer,
         .at = delay.until,
         .scope = {{measure::Symptom::lack}, {{kInitiator}}, delay.from, delay.until}};
+  }
+
+  /// A program that is not durable owes no older write. A comparison still shows if a restarted node no
+  /// longer gets them.
+  void measure_refills(measure::Programs& found) const {
+    const history::Debts debts = history_.debts();
+    for (const NodeId node : history_.witnesses()) {
+      const history::Holdings::Holder& holder = holdings_.holder(node);
+      if (holder.killed == kNever) continue;
+      const Tick started = history_.lives().of(node).started;
+      bool lacks_any = false;
+      for (Slot slot = 0; slot < holdings_.versions() && holdings_.write(slot).asked < started; ++slot) {
+        lacks_any |= !holdings_.is_shown_since_kill(slot, node) && !debts.sources_of(slot).empty();
+        if (const auto& trail = holdings_.trail(slot, node); !holder.shows_all && trail.changed > trail.seen)
+          found.redefined.emplace(kDataRecovery);
+      }
+      found.measure(kNotRefilled).add(lacks_any ? 1 : 0);
+    }
   }
 
   /// A version that a node has never had is a lost message, and no slow recovery.
@@ -193,7 +211,7 @@ class DataRecovery final : public Check {
     came_back_->text = fmt::format(
         "version {} is back for a while: {} at {}, and node {} dropped it, but served it again "
         "from {} to {}",
-        slot + 1, scenario_.programs.owned ? "its owner went down" : "a client deleted it",
+        slot + 1, history_.debts().is_orphan(slot) ? "its owner went down" : "a client deleted it",
         shown_time(deleted_at(slot)), node, shown_time(from), shown_time(trail.lacked));
   }
 
@@ -241,7 +259,12 @@ Kind data_recovery() {
                    .zero = Figure::Zero::never,
                    .in_row = "data converged",
                    .none = kNone},
-                  slow},
+                  slow,
+                  {.name = kNotRefilled,
+                   .meaning = "restarted nodes that have not shown again each older write that a peer has",
+                   .plain = "restarted nodes without their older data",
+                   .zero = Figure::Zero::never,
+                   .none = "no node restarted"}},
       .applies =
           [](const scenario::Scenario& scenario) {
             return scenario.programs.server && scenario.publish.versions > 0 && !scenario.faults.empty();

@@ -54,6 +54,9 @@ class Delivery final : public Check {
       measure::Finding finding = is_held ? blame.why_missing(slot, lack.sure) : blame.why_gone(slot);
       finding.scope = debts.scope_of(slot, lack.sure);
       finding.lacking = lack.sure.size();
+      if (lack.unnoticed == lack.sure)
+        finding.set_former_signature(has_only_restarted(lack.sure.front()) ? "" : kNoCatchUp.kind);
+      if (!lack.unnoticed.empty()) found.redefined.emplace(kMissing);
       found.add(is_held ? kMissing : kGone, std::move(finding));
     }
     if (!blind.empty()) found.add(kWarning, unseen(blind.front(), blind.size()));
@@ -67,19 +70,28 @@ class Delivery final : public Check {
   }
 
  private:
+  bool has_only_restarted(NodeId node) const {
+    return !context_.scenario.programs.durable && !context_.history.lives().of(node).needs_join;
+  }
+
+  /// A restarted node need not have what was written while the writer believed it dead. Without `members`,
+  /// nobody knows that time.
   void add_behind(NodeId node, const std::vector<Slot>& slots, measure::Programs& found) const {
+    if (has_only_restarted(node) && scenario::has_members(context_.scenario)) return;
     const history::Lives::Life& life = context_.history.lives().of(node);
-    if (!context_.scenario.programs.durable && !life.needs_join) return;
     const history::Debt first = context_.history.debts().of(slots.front(), context_.history.witnesses());
     const std::string_view who = first.behind.back() == node ? "it does" : "others do";
-    found.add(kBehind,
-              {.text = fmt::format("node {} {}, and at {} {} not show {} from before it was a member", node,
-                                   life.novelty, shown_time(context_.history.phase().at), who,
-                                   shown_count(slots.size(), "older write")),
-               .flaw = kNoCatchUp,
-               .version = Version{slots.front()} + 1,
-               .node = node,
-               .at = life.started});
+    measure::Finding finding = {
+        .text = fmt::format("node {} {}, and at {} {} not show {} from {}", node, life.novelty,
+                            shown_time(context_.history.phase().at), who,
+                            shown_count(slots.size(), has_only_restarted(node) ? "write" : "older write"),
+                            has_only_restarted(node) ? "soon after that" : "before it was a member"),
+        .flaw = kNoCatchUp,
+        .version = Version{slots.front()} + 1,
+        .node = node,
+        .at = life.started};
+    if (has_only_restarted(node)) finding.set_former_signature("");
+    found.add(kBehind, std::move(finding));
   }
 
   measure::Finding unseen(NodeId node, std::size_t versions) const {

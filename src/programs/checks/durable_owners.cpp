@@ -26,7 +26,7 @@ class DurableOwners final : public Check {
 
   Tick settles() const override {
     for (Slot slot = 0; slot < holdings_.versions(); ++slot)
-      if (must_survive(slot) && history_.debts().is_orphan(slot)) return kNever;
+      if (must_survive(slot) && is_forgotten(slot)) return kNever;
     return 0;
   }
 
@@ -35,24 +35,37 @@ class DurableOwners final : public Check {
     for (Slot slot = 0; slot < holdings_.versions(); ++slot) {
       if (!must_survive(slot)) continue;
       has_judged = true;
-      if (!history_.debts().is_orphan(slot)) continue;
+      if (!is_forgotten(slot)) continue;
       const history::Holdings::Write& write = holdings_.write(slot);
-      found.add(kForgotten,
-                {.text = fmt::format("node {} acknowledged version {} at {}, and lacks it after a restart",
+      found.add(
+          kForgotten,
+          {.text = write.deletes
+                       ? fmt::format("node {} deleted key {} at {}, and serves it after a restart",
+                                     write.node, write.key, shown_time(write.acknowledged))
+                       : fmt::format("node {} acknowledged version {} at {}, and lacks it after a restart",
                                      write.node, slot + 1, shown_time(write.acknowledged)),
-                 .flaw = {"forgets-its-own", kAnswersEarly.should},
-                 .version = Version{slot} + 1,
-                 .node = write.node,
-                 .at = history_.lives().last_end(write.node).at,
-                 .scope = {{measure::Symptom::lack}}});
+           .flaw = {"forgets-its-own", kAnswersEarly.should},
+           .version = Version{slot} + 1,
+           .node = write.node,
+           .at = history_.lives().last_end(write.node).at,
+           .scope = {{measure::Symptom::lack}}});
     }
     if (!has_judged) found.cannot_judge(kForgotten, "no owner of a write restarted with its data");
   }
 
  private:
-  /// Whether the owner of the version has been down since the write, and can show it now.
+  bool is_forgotten(Slot slot) const {
+    const history::Holdings::Write& write = holdings_.write(slot);
+    return write.deletes
+               ? !history::Entries::served(history_.entries().keys().at(write.key), write.node).empty()
+               : history_.debts().is_orphan(slot);
+  }
+
+  /// Whether the owner of the version has been down since the write, and can show it now. Of a key, only the
+  /// last write counts.
   bool must_survive(Slot slot) const {
     const history::Holdings::Write& write = holdings_.write(slot);
+    if (write.key != 0 && history_.entries().keys().at(write.key).writes.back() != slot) return false;
     const history::NodeChange& end = history_.lives().last_end(write.node);
     return holdings_.is_acknowledged(slot) && end.goes_down() && end.at >= write.asked &&
            write.asked >= history_.lives().owed_from() &&

@@ -12,6 +12,7 @@
 #include "programs/checks/judge.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/same_failure.hpp"
+#include "programs/checks/shortfall.hpp"
 #include "programs/checks/signature.hpp"
 
 namespace hearsay::checks {
@@ -44,6 +45,7 @@ std::pair<std::string_view, const measure::Flaw*> warning_of(const Excuse& excus
 }
 
 bool reaches(const Excuse& excuse, const Finding& finding) {
+  if (excuse.cause == Excuse::Cause::lost_data && finding.scope.is_repairable) return false;
   const Tick until = finding.scope.until == kNever ? finding.at : finding.scope.until;
   return excuse.from <= until && std::min(finding.scope.since, until) <= excuse.until &&
          std::ranges::any_of(finding.scope.symptoms,
@@ -104,6 +106,7 @@ void excuse(Finding& finding, const std::vector<const Excuse*>& used, const scen
   finding.needs_a_fault.reset();
   finding.old_mark.reset();
   finding.old_signatures.clear();
+  if (finding.former_signature) finding.former_signature = "";
   finding.ending.reset();
   finding.frame.reset();
   finding.flaw = *flaw;
@@ -133,6 +136,24 @@ std::vector<const Excuse*> excuses_for(const Finding& finding, std::span<const E
     else
       ++left;
   return left <= 1 ? used : std::vector<const Excuse*>();
+}
+
+void limit_repairs(const scenario::Scenario& scenario, std::span<const Excuse> excuses,
+                   std::span<Finding> findings) {
+  const bool has_outsider = std::ranges::any_of(findings, [&](const Finding& each) {
+    return each.scope.symptoms.front() == measure::Symptom::belief && !excuses_for(each, excuses).empty();
+  });
+  for (Finding& finding : findings) {
+    if (!finding.scope.is_repairable) continue;
+    const bool is_excused = !excuses_for(finding, excuses).empty();
+    finding.scope.is_repairable = false;
+    if (is_excused || has_outsider || excuses_for(finding, excuses).empty() || !promises_delivery(scenario))
+      continue;
+    finding.scope.is_repairable = true;
+    // Release 0.10 did not wait for new writes at such a node.
+    if (!finding.former_signature)
+      finding.set_former_signature(finding.figure == kUndelivered ? "" : kNotSynced.kind);
+  }
 }
 
 std::string lesson_of(const Finding& finding, std::span<const Excuse> excuses) {

@@ -18,6 +18,11 @@ namespace hearsay::checks {
 std::vector<const history::Excuse*> excuses_for(const measure::Finding& finding,
                                                 std::span<const history::Excuse> excuses);
 
+/// Leaves `is_repairable` set only where it takes the excuse of a power loss away. Nobody need repair a node
+/// if the program does not promise delivery, or if an excuse lets a node stay outside of the cluster.
+void limit_repairs(const scenario::Scenario& scenario, std::span<const history::Excuse> excuses,
+                   std::span<measure::Finding> findings);
+
 /// Names a finding for a measure::Lesson: by its signature, and by the kind of the likeliest excuse that
 /// explains it.
 std::string lesson_of(const measure::Finding& finding, std::span<const history::Excuse> excuses);

@@ -34,6 +34,8 @@ inline constexpr std::string_view kRestless = "restless";
 inline constexpr std::string_view kUndelivered = "undelivered";
 inline constexpr std::string_view kForgotten = "forgotten";
 inline constexpr std::string_view kOrphans = "orphans";
+inline constexpr std::string_view kDataRecovery = "data_recovery";
+inline constexpr std::string_view kNotRefilled = "not_refilled";
 inline constexpr std::string_view kWarning;  ///< no figure
 
 /// The signatures of all lost versions begin with this, whatever their flaw.

@@ -13,6 +13,17 @@ namespace hearsay::checks {
 
 using history::Entries;
 
+namespace {
+
+/// Returns "nodes 1 and 2 serve 7".
+std::string who_serves(const std::vector<NodeId>& nodes, std::vector<Slot> values) {
+  for (Slot& each : values) ++each;
+  return fmt::format("{} serve{} {}", nodes_in_words(nodes), nodes.size() == 1 ? "s" : "",
+                     values.empty() ? "nothing" : fmt::format("{}", fmt::join(values, " and ")));
+}
+
+}  // namespace
+
 std::string KeyStory::deed(Slot write) const {
   const history::Holdings::Write& own = holdings_.write(write);
   return fmt::format("node {} {} at {}{}", own.node,
@@ -35,11 +46,8 @@ measure::Finding KeyStory::diverged(const std::map<std::vector<Slot>, std::vecto
   if (key_.writes.size() > 1) told.insert(*std::prev(key_.writes.end(), 2));
   const std::vector<NodeId>* fewest = &by_values.begin()->second;
   for (const auto& [values, nodes] : by_values) {
-    std::vector<Slot> versions = values;
-    for (Slot& each : versions) told.insert(each++);
-    parts.push_back(
-        fmt::format("{} serve{} {}", nodes_in_words(nodes), nodes.size() == 1 ? "s" : "",
-                    values.empty() ? "nothing" : fmt::format("{}", fmt::join(versions, " and "))));
+    told.insert(values.begin(), values.end());
+    parts.push_back(who_serves(nodes, values));
     if (nodes.size() < fewest->size()) fewest = &nodes;
   }
   std::vector<std::string> deeds;
@@ -55,6 +63,27 @@ measure::Finding KeyStory::diverged(const std::map<std::vector<Slot>, std::vecto
           .node = fewest->front(),
           .at = last,
           .blamed = blamed};
+}
+
+measure::Finding KeyStory::unlike_owner(
+    const std::map<std::vector<Slot>, std::vector<NodeId>>& by_values) const {
+  const Slot last = key_.writes.back();
+  const history::Holdings::Write& write = holdings_.write(last);
+  const std::vector<Slot>& right = Entries::served(key_, write.node);
+  const auto& [wrong, nodes] =
+      *std::ranges::find_if(by_values, [&](const auto& each) { return each.first != right; });
+  std::set<Fate> blamed;
+  return {.text = fmt::format("key {} differs from its owner at the end: {}, but {}. As its last write, {}{}",
+                              name_, who_serves({write.node}, right), who_serves(nodes, wrong), deed(last),
+                              what_hit(nodes.front(), write.asked, blamed)),
+          .flaw = {"diverges", "each node should get every write and delete of an owner"},
+          .version = Version{last} + 1,
+          .node = nodes.front(),
+          .at = write.asked,
+          .blamed = blamed,
+          .mark = right.empty()   ? "a deleted key stays"
+                  : wrong.empty() ? "a key is missing"
+                                  : "an old value stays"};
 }
 
 /// The node that has served the value for longest brought it back, as far as reads show.

@@ -24,6 +24,9 @@ class KeyStory {
   /// These nodes serve different values.
   measure::Finding diverged(const std::map<std::vector<Slot>, std::vector<NodeId>>& by_values) const;
 
+  /// Some of these nodes serve other values than the owner of the key.
+  measure::Finding unlike_owner(const std::map<std::vector<Slot>, std::vector<NodeId>>& by_values) const;
+
   /// All serve `value`, though `write` replaced it.
   measure::Finding came_back(Slot value, Slot write) const;
 

@@ -97,6 +97,7 @@ std::string title_of(const measure::Finding& finding) {
   if (finding.flaw.kind == kNeverMerges.kind) return "The cluster stays split after the faults";
   if (finding.flaw.kind == kCrash.kind) return fmt::format("Node {} crashes", finding.node);
   if (finding.flaw.kind == kHang.kind) return fmt::format("Node {} hangs", finding.node);
+  if (finding.flaw.kind == kFlood.kind && finding.node == kInitiator) return "The nodes flood each other";
   const bool lacks_version = figure->story == Figure::Story::version && finding.version == 0;
   const std::string title =
       fmt::format(fmt::runtime(lacks_version ? "Node {node} ends with a wrong result" : figure->title),

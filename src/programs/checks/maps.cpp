@@ -1,4 +1,5 @@
-// In the end, all nodes of a map serve the same values, and none that was overwritten or deleted.
+// In the end, all nodes of a map serve the same values, and none that was overwritten or deleted. If a key
+// has an owner, the values of that node are the right ones.
 
 #include <fmt/format.h>
 
@@ -48,7 +49,9 @@ class Maps final : public Check {
       if (!last) continue;
       const KeyStory story(history_, name);
       const ByValues served = by_values(key, nodes);
-      if (served.size() > 1)
+      if (served.size() > 1 && has_owners())
+        add_unlike_owner(story, key, served, found);
+      else if (served.size() > 1)
         add_diverged(story.diverged(served), *last, served, found);
       else if (const std::vector<Slot>& values = served.begin()->first;
                const std::optional<Slot> write = undone(key, values))
@@ -65,9 +68,19 @@ class Maps final : public Check {
   using Key = history::Entries::Key;
   using ByValues = std::map<std::vector<Slot>, std::vector<NodeId>>;
 
-  static ByValues by_values(const Key& key, const std::vector<NodeId>& nodes) {
+  bool has_owners() const { return history_.lives().are_owners(); }
+  NodeId owner_of(const Key& key) const { return holdings_.write(key.writes.front()).node; }
+
+  /// This leaves out a node that serves an orphan, since the check "owners" reports that.
+  ByValues by_values(const Key& key, const std::vector<NodeId>& nodes) const {
+    const auto is_orphan = [this](Slot value) {
+      return holdings_.is_acknowledged(value) && history_.debts().is_orphan(value);
+    };
     ByValues all;
-    for (const NodeId node : nodes) all[history::Entries::served(key, node)].push_back(node);
+    for (const NodeId node : nodes)
+      if (const std::vector<Slot>& values = history::Entries::served(key, node);
+          !has_owners() || node == owner_of(key) || std::ranges::none_of(values, is_orphan))
+        all[values].push_back(node);
     return all;
   }
 
@@ -84,7 +97,13 @@ class Maps final : public Check {
   }
 
   /// The last one that is known to have happened. Nothing if nobody owes it: the key is then not judged.
+  /// A key with an owner is judged as long as that node can be read.
   std::optional<Slot> last_write(const Key& key, const std::vector<NodeId>& nodes) const {
+    if (has_owners())
+      return std::ranges::count(nodes, owner_of(key)) > 0 &&
+                     holdings_.write(key.writes.back()).asked >= history_.lives().owed_from()
+                 ? std::optional(key.writes.back())
+                 : std::nullopt;
     for (auto write = key.writes.rbegin(); write != key.writes.rend(); ++write)
       if (holdings_.is_acknowledged(*write) ||
           std::ranges::any_of(nodes, [&](NodeId node) { return holdings_.trail(*write, node).held; }))
@@ -140,6 +159,32 @@ class Maps final : public Check {
     });
   }
 
+  /// Whether a node that differs from the writer was believed alive by it, and so needed no catch-up.
+  bool has_known_reader(Slot last, const ByValues& served) const {
+    const history::Holdings::Write& write = holdings_.write(last);
+    const history::Lives& lives = history_.lives();
+    const auto was_known = [&](NodeId node) {
+      return lives.of(node).entered <= write.asked && !lives.of(node).may_stay_outside &&
+             (lives.knows_since(write.node, node) <= write.asked ||
+              lives.has_missed_restart(write.node, node, write.asked));
+    };
+    return std::ranges::any_of(served, [&](const auto& each) {
+      return std::ranges::count(each.second, write.node) == 0 && std::ranges::any_of(each.second, was_known);
+    });
+  }
+
+  void add_unlike_owner(const KeyStory& story, const Key& key, const ByValues& served,
+                        measure::Programs& found) const {
+    measure::Finding finding = story.unlike_owner(served);
+    std::vector<NodeId> others;
+    for (const auto& [values, nodes] : served)
+      if (std::ranges::count(nodes, owner_of(key)) == 0)
+        others.insert(others.end(), nodes.begin(), nodes.end());
+    finding.scope = {
+        .symptoms = {measure::Symptom::lack}, .sides = {{owner_of(key)}, others}, .is_repairable = true};
+    found.add(kDiverged, std::move(finding));
+  }
+
   void add_diverged(measure::Finding finding, Slot last, const ByValues& served,
                     measure::Programs& found) const {
     NodeId newcomer = kInitiator;  // none
@@ -155,7 +200,11 @@ class Maps final : public Check {
         is_new_at(write.node, last) && write.asked >= history_.lives().of(write.node).started)
       newcomer = write.node;
     if (of_members > 1 && !only_lack(last, served)) newcomer = kInitiator;
-    finding.scope.symptoms = {measure::Symptom::lack};
+    if (newcomer != kInitiator && newcomer != holdings_.write(last).node && has_known_reader(last, served)) {
+      newcomer = kInitiator;
+      finding.set_former_signature(kNoCatchUp.kind);
+    }
+    finding.scope = {.symptoms = {measure::Symptom::lack}, .is_repairable = newcomer == kInitiator};
     for (const auto& [values, nodes] : served) finding.scope.sides.push_back(nodes);
     if (newcomer != kInitiator) {
       finding.text = fmt::format("node {} {}, and a key from before it was a member never spreads: {}",
@@ -170,6 +219,7 @@ class Maps final : public Check {
   measure::Finding with_scope_of(Slot write, measure::Finding finding) const {
     finding.scope = history_.debts().scope_of(write, history_.witnesses());
     finding.scope.symptoms = {measure::Symptom::order};
+    finding.scope.is_repairable = false;
     return finding;
   }
 

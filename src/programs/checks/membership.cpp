@@ -197,7 +197,7 @@ Kind membership() {
             .title = "Node {node} has the wrong membership",
             .state = Figure::State::seen},
            {.name = kReturns,
-            .meaning = "how often a node marked a dead node as alive again after it had detected the failure",
+            .meaning = "how often a node marked a dead node as alive again after it had marked it as dead",
             .plain = "dead nodes marked alive again",
             .zero = Figure::Zero::never,
             .story = Story::members},

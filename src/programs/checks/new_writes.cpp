@@ -76,7 +76,7 @@ class NewWrites final : public Check {
 
   /// Any node may have had to pass the writes on, so the excuse of any node applies.
   measure::Scope scope() const {
-    measure::Scope made = {symptoms_of_a_miss(scenario_), {{kInitiator}}, began_, now_};
+    measure::Scope made = {symptoms_of_a_miss(scenario_), {{kInitiator}}, began_, now_, true};
     if (history_.is_any_down() &&
         !history_.islands_since(began_).empty())  // The dead node may have been a relay.
       made.symptoms.push_back(measure::Symptom::refusal);
@@ -176,8 +176,10 @@ std::set<NodeId> nodes_to_await(const Context& context) {
       nodes.erase(scope.sides.empty() ? finding.node : scope.sides.front().front());
   }
   // Most programs survive a damaged datagram. If writes then do not arrive, a control run tests that excuse.
+  using Cause = history::Excuse::Cause;
   for (const history::Excuse& excuse : history.excuses().all())
-    if (excuse.until == kNever && excuse.cause != history::Excuse::Cause::damage &&
+    if (excuse.until == kNever && excuse.cause != Cause::damage &&
+        (excuse.cause != Cause::lost_data || !promises_delivery(context.scenario)) &&
         excuse.explains(symptoms_of_a_miss(context.scenario).back())) {
       if (!excuse.node) return {};
       nodes.erase(*excuse.node);

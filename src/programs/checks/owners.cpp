@@ -1,5 +1,5 @@
-// With `owned`, no node may serve a version in the end that its owner no longer serves. The check "delivery"
-// sees to those that the owner does serve.
+// With `owned`, no node may serve a version in the end that its owner no longer serves. The checks "delivery"
+// and "maps" see to those that the owner does serve.
 
 #include <fmt/format.h>
 
@@ -31,7 +31,9 @@ class Owners final : public Check {
   /// The nodes that serve the version, though it is an orphan. None if its owner runs, but cannot be read.
   std::vector<NodeId> keepers_of(Slot slot) const {
     const NodeId owner = holdings_.write(slot).node;
-    if (!holdings_.is_acknowledged(slot) || !history_.debts().is_orphan(slot)) return {};
+    if (!holdings_.is_acknowledged(slot) || holdings_.write(slot).deletes ||
+        !history_.debts().is_orphan(slot))
+      return {};
     std::vector<NodeId> nodes = history_.witnesses();
     if (history_.lives().runs(owner) && std::ranges::count(nodes, owner) == 0) return {};
     std::erase_if(nodes, [&](NodeId node) { return !holdings_.trail(slot, node).held; });
@@ -42,16 +44,17 @@ class Owners final : public Check {
     const NodeId owner = holdings_.write(slot).node;
     const bool is_back = history_.lives().runs(owner);
     const Tick went_down = history_.lives().last_end(owner).at;
-    return {.text = fmt::format(
-                "{} still serve{} version {} at the end, though its owner, node {}, went down at {}{}",
-                nodes_in_words(keepers), keepers.size() == 1 ? "s" : "", slot + 1, owner,
-                shown_time(went_down), is_back ? ", and came back without it" : " permanently"),
-            .flaw = {"orphan", "a node should drop the writes that their owner no longer serves"},
-            .version = Version{slot} + 1,
-            .node = keepers.front(),
-            .at = went_down,
-            .scope = {{measure::Symptom::lack}, {{owner}, keepers}},
-            .mark = is_back ? "of an earlier life" : "of a dead owner"};
+    return {
+        .text = fmt::format(
+            "{} still serve{} version {} at the end, though its owner, node {}, went down at {}{}",
+            nodes_in_words(keepers), keepers.size() == 1 ? "s" : "", slot + 1, owner, shown_time(went_down),
+            is_back ? ", and came back without it" : " permanently"),
+        .flaw = {"orphan", "a node should drop the writes that their owner no longer serves"},
+        .version = Version{slot} + 1,
+        .node = keepers.front(),
+        .at = went_down,
+        .scope = {.symptoms = {measure::Symptom::lack}, .sides = {{owner}, keepers}, .is_repairable = true},
+        .mark = is_back ? "of an earlier life" : "of a dead owner"};
   }
 
   const history::History& history_;

@@ -21,7 +21,8 @@ bool has_signature(const measure::Finding& finding, std::string_view signature) 
 const measure::Finding* finding_with(std::string_view signature, std::span<const measure::Finding> findings,
                                      std::optional<std::size_t> run) {
   for (const measure::Finding& each : findings)
-    if (run.value_or(each.run) == each.run && scenario::is_masked_form(signature, signature_of(each)))
+    if (run.value_or(each.run) == each.run &&
+        (each.former_signature == signature || scenario::is_masked_form(signature, signature_of(each))))
       return &each;
   return nullptr;
 }

@@ -40,12 +40,21 @@ bool Debts::has_reached(Slot slot, const std::vector<NodeId>& nodes) const {
   return std::ranges::all_of(nodes, [&](NodeId node) { return holdings_.trail(slot, node).seen != kNever; });
 }
 
+std::vector<NodeId> Debts::sources_of(Slot slot) const {
+  std::vector<NodeId> sources;
+  for (NodeId node = 0; node < holdings_.nodes(); ++node)
+    if (lives_.runs(node) && holdings_.is_shown_since_kill(slot, node)) sources.push_back(node);
+  return sources;
+}
+
 measure::Scope Debts::scope_of(Slot slot, std::vector<NodeId> lacking) const {
   std::vector<NodeId> holders;
   for (NodeId node = 0; node < holdings_.nodes(); ++node)
     if (node == holdings_.write(slot).node || holdings_.trail(slot, node).had != kNever)
       holders.push_back(node);
-  return {{measure::Symptom::lack}, {std::move(holders), std::move(lacking)}};
+  return {.symptoms = {measure::Symptom::lack},
+          .sides = {std::move(holders), std::move(lacking)},
+          .is_repairable = !sources_of(slot).empty()};
 }
 
 bool Debts::shows_any_of(NodeId reader, NodeId writer, Tick since, Tick until) const {
@@ -103,15 +112,17 @@ Debt Debts::of(Slot slot, const std::vector<NodeId>& among) const {
       is_older(slot, *debt.unsure, *debt.unsure))
     debt.sure.push_back(*std::exchange(debt.unsure, {}));
   std::erase_if(debt.sure, [&](NodeId node) {
-    for (const NodeId newcomer : {node, write.node})
-      if (is_older(slot, node, newcomer)) {
-        debt.newcomer = newcomer;
-        debt.behind.push_back(node);
-        return true;
-      }
-    return false;
+    const bool is_late_reader = is_older(slot, node, node);
+    if (!is_late_reader && !is_older(slot, node, write.node)) return false;
+    if (write.asked >= holdings_.holder(node).blind_until &&
+        lives_.has_missed_restart(write.node, node, write.asked)) {
+      debt.unnoticed.push_back(node);
+      return false;
+    }
+    debt.newcomer = is_late_reader ? node : write.node;
+    debt.behind.push_back(node);
+    return true;
   });
-
   return debt;
 }
 

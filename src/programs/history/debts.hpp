@@ -20,6 +20,9 @@ struct Debt : Holdings::Lack {
   /// These lack it because it was written before they and its writer knew each other.
   std::vector<NodeId> behind = {};
   NodeId newcomer = kInitiator;  ///< the one of them, or the writer, that came later
+
+  /// These are in `sure` only because the writer has not noticed their restart.
+  std::vector<NodeId> unnoticed = {};
 };
 
 class Debts {
@@ -40,6 +43,9 @@ class Debts {
 
   /// Whether each of these nodes has shown the version at some time.
   bool has_reached(Slot slot, const std::vector<NodeId>& nodes) const;
+
+  /// Returns the running nodes that have shown the version since their last restart, and still have it.
+  std::vector<NodeId> sources_of(Slot slot) const;
 
   /// The scope of the finding that some nodes lack a version. The other side are those that have had it.
   measure::Scope scope_of(Slot slot, std::vector<NodeId> lacking) const;

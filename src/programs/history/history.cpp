@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <functional>
 #include <variant>
 
 #include "base/shown.hpp"
@@ -15,7 +16,7 @@ History::History(const scenario::Scenario& scenario, bool is_virtual)
       beliefs_(std::size_t{nodes()} * nodes()),
       holdings_(nodes()),
       outages_(nodes(), scenario::names(scenario.faults)),
-      lives_(scenario, holdings_, outages_),
+      lives_(scenario, holdings_, outages_, std::bind_front(&History::believes_alive, this)),
       excuses_(scenario, lives_, outages_),
       quotes_(nodes()) {
   for (NodeId node = 0; node < nodes(); ++node)

@@ -59,7 +59,7 @@ void Holdings::show(Slot slot, const Sample& sample) {
     own.unseen = std::max(sample.unchanged_until, writes_[slot].asked);
   }
   change_.is_news |= !own.held;
-  if (!own.held) own.changed = sample.at;
+  if (!is_shown_since_kill(slot, sample.node)) own.changed = sample.at;
   if (own.lacked != kNever) change_.regained[slot] = own.lacked;
   own.had = std::min(own.had, sample.at);
   own.kept = std::max(sample.asked, own.seen);

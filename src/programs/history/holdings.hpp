@@ -39,7 +39,7 @@ class Holdings {
     Tick lacked = kNever;  ///< when a read first lacked it after that, though the node had stayed up
     Tick had = kNever;     ///< when the node first showed or acknowledged it
     Tick killed = kNever;  ///< when a fault first killed the node after that
-    Tick changed = 0;      ///< A read last changed `held` at this time.
+    Tick changed = 0;      ///< A read last changed `held` at this time, or showed it anew after a kill.
     bool held = false;     ///< at the last read
 
     // Hints:
@@ -90,6 +90,13 @@ class Holdings {
   const Change& change() const { return change_; }
 
   bool is_acknowledged(Slot slot) const { return writes_[slot].acknowledged != kNever; }
+
+  /// Whether the node holds the version, and has shown it since a fault last killed the node.
+  bool is_shown_since_kill(Slot slot, NodeId node) const {
+    const Holder& own = holders_[node];
+    return trail(slot, node).held &&
+           (own.shows_all || own.killed == kNever || trail(slot, node).kept > own.killed);
+  }
 
   /// Whether the node has not shown some acknowledged version that was written at `since` or later.
   bool lacks_any(NodeId node, Tick since) const;

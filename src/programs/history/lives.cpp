@@ -10,9 +10,12 @@
 
 namespace hearsay::history {
 
-Lives::Lives(const scenario::Scenario& scenario, const Holdings& holdings, const Outages& outages)
+Lives::Lives(const scenario::Scenario& scenario, const Holdings& holdings, const Outages& outages,
+             BelievesAlive believes_alive)
     : holdings_(holdings),
       outages_(outages),
+      believes_alive_(std::move(believes_alive)),
+      period_of_members_(scenario::period_of_members(scenario)),
       is_durable_(scenario.programs.durable),
       expires_(scenario.programs.expires),
       are_owners_(scenario.programs.owned),
@@ -20,19 +23,33 @@ Lives::Lives(const scenario::Scenario& scenario, const Holdings& holdings, const
       ends_(lives_.size(), NodeChange{0, 0, NodeChange::What::starts}),
       is_removed_(lives_.size()),
       runs_(lives_.size()),
-      knows_(lives_.size() * lives_.size(), kNever) {}
+      knows_(lives_.size() * lives_.size()) {}
 
 void Lives::observe(const Record& record) {
   if (const auto* step = std::get_if<Step>(&record); step != nullptr && has_begun_) now_ = step->at;
   if (const auto* change = std::get_if<NodeChange>(&record)) take(*change);
   if (const auto* change = std::get_if<PhaseChange>(&record)) has_begun_ = change->phase >= Phase::load;
   if (const auto* sample = std::get_if<Sample>(&record); sample != nullptr && has_changes_) take(*sample);
-  if (const auto* belief = std::get_if<Belief>(&record);
-      belief != nullptr && belief->is_alive && has_begun_ && runs_[belief->about]) {
-    Tick& since = knows_[std::size_t{belief->node} * lives_.size() + belief->about];
-    since = std::min(since, belief->at);
-    trace(belief->node, belief->about);
+  if (const auto* belief = std::get_if<Belief>(&record); belief != nullptr && has_begun_) take(*belief);
+}
+
+/// A node may have changed its mind at any time since the previous poll. If the other one has a new identity,
+/// the node has never known that life.
+void Lives::take(const Belief& belief) {
+  Knowledge& known = knows_[index_of(belief.node, belief.about)];
+  if (!belief.is_alive) {
+    known.unaware_until =
+        belief.is_outdated ? kEver : std::min(known.unaware_until, belief.at - period_of_members_);
+  } else if (runs_[belief.about]) {
+    known.since = std::min(known.since, belief.at);
+    trace(belief.node, belief.about);
   }
+}
+
+bool Lives::has_missed_restart(NodeId node, NodeId about, Tick at) const {
+  const auto was_ready = [at](const Life& life) { return life.entered == kNever || life.entered <= at; };
+  return at < knows_[index_of(node, about)].unaware_until && at >= lives_[about].started &&
+         was_ready(lives_[node]) && was_ready(lives_[about]);
 }
 
 void Lives::take(const Sample& sample) {
@@ -98,8 +115,13 @@ void Lives::start(NodeId node, Tick now) {
   life.needs_join = is_late || is_wiped || was_removed || std::exchange(life.has_given_in, false);
   life.started = now;
   life.is_given_up = life.has_trace = false;
-  for (std::size_t other = 0; other < lives_.size(); ++other)
-    knows_[node * lives_.size() + other] = knows_[other * lives_.size() + node] = kNever;
+  const bool keeps_its_place =
+      !is_late && !is_emptied && !end.moves && !was_removed && !life.may_stay_outside;
+  for (NodeId other = 0; other < lives_.size(); ++other) {
+    knows_[index_of(other, node)] = {.unaware_until =
+                                         keeps_its_place && believes_alive_(other, node) ? kNever : kEver};
+    knows_[index_of(node, other)] = {};
+  }
   if (is_emptied) life.emptied = end.at;
 
   const std::string novelty =

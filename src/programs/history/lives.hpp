@@ -3,6 +3,7 @@
 // How each node came to be where it is: late, emptied, moved or removed. That decides which versions it must
 // have. A plain `kill` changes nothing of that, even if it wipes the folder.
 
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -38,8 +39,11 @@ class Lives {
     bool has_given_in = false;      ///< it exited without a trace, while faults took its packets
   };
 
+  using BelievesAlive = std::function<bool(NodeId node, NodeId about)>;
+
   /// `holdings` and `outages` must outlive this object, and hear each record before it.
-  Lives(const scenario::Scenario& scenario, const Holdings& holdings, const Outages& outages);
+  Lives(const scenario::Scenario& scenario, const Holdings& holdings, const Outages& outages,
+        BelievesAlive believes_alive);
 
   void observe(const Record& record);
 
@@ -60,11 +64,21 @@ class Lives {
   Tick owed_from() const { return expires_ ? std::max(owed_from_, now_ - *expires_) : owed_from_; }
 
   /// Since when a node has believed another one alive, in the present lives of both; kNever: it has not.
-  Tick knows_since(NodeId node, NodeId about) const {
-    return knows_[std::size_t{node} * lives_.size() + about];
-  }
+  Tick knows_since(NodeId node, NodeId about) const { return knows_[index_of(node, about)].since; }
+
+  /// Whether both nodes were ready at this time, and `node` had believed the other one alive all through its
+  /// last restart.
+  bool has_missed_restart(NodeId node, NodeId about, Tick at) const;
 
  private:
+  /// What one node knows of the present life of another one.
+  struct Knowledge {
+    Tick since = kNever;
+    Tick unaware_until = kEver;  // Until then, it went on believing the earlier life alive.
+  };
+
+  std::size_t index_of(NodeId node, NodeId about) const { return std::size_t{node} * lives_.size() + about; }
+  void take(const Belief& belief);
   void take(const NodeChange& change);
   void start(NodeId node, Tick now);
   void take(const Sample& sample);
@@ -72,6 +86,8 @@ class Lives {
 
   const Holdings& holdings_;
   const Outages& outages_;
+  BelievesAlive believes_alive_;
+  Duration period_of_members_;
   bool is_durable_;
   bool has_begun_ = false;
   std::optional<Duration> expires_;
@@ -83,7 +99,7 @@ class Lives {
   std::vector<NodeChange> ends_;  // by node: how it last went down
   std::vector<bool> is_removed_;  // since it last started
   std::vector<bool> runs_;
-  std::vector<Tick> knows_;
+  std::vector<Knowledge> knows_;
 };
 
 }  // namespace hearsay::history

@@ -4,8 +4,6 @@
 #include <functional>
 #include <variant>
 
-#include "programs/workload/map.hpp"
-
 namespace hearsay::workload {
 namespace {
 
@@ -131,7 +129,7 @@ std::optional<Operation> Generator::take(Tick now) {
   const std::optional<NodeId> place =
       free_place(scheduled() != nullptr
                      ? static_cast<NodeId>(std::ranges::find(asked_, scheduled()->node) - asked_.begin())
-                 : races_next() ? last_place_ + 1 + drawn[0] % others
+                 : races_next() ? last_place_ + (scenario_.programs.owned ? 0 : 1 + drawn[0] % others)
                                 : drawn[0]);
   if (!place) return {};
   const NodeId node = asked_[*place];
@@ -146,7 +144,7 @@ std::optional<Operation> Generator::take(Tick now) {
   } else {
     operation.version = ++written_;
     operation.value = value_of(kind_of(scenario_), scenario_, operation.version);
-    give_key(scenario_, operation);
+    keys_.give_key(operation, *place);
     last_place_ = *place;
   }
   return waiting_[operation.number] = operation;

@@ -12,6 +12,7 @@
 #include "base/random.hpp"
 #include "programs/history/history.hpp"
 #include "programs/workload/kinds.hpp"
+#include "programs/workload/map.hpp"
 
 namespace hearsay::workload {
 
@@ -66,6 +67,7 @@ class Generator final : public history::Observer {
   std::vector<std::deque<std::uint32_t>> free_;          // clients, by node
   std::map<std::uint64_t, history::Operation> waiting_;  // by number
   std::vector<double> reads_;  // each after how many writes, with a fraction; the next is last
+  KeyChooser keys_{scenario_, asked_.size()};
   Slot written_ = 0;
   NodeId last_place_ = 0;  // of the node that got a write
   bool is_stopped_ = false;

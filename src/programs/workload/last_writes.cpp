@@ -24,9 +24,12 @@ NodeId LastWrites::takers() const {
   return static_cast<NodeId>(std::ranges::count_if(asked_, [this](NodeId node) { return has_taken(node); }));
 }
 
-/// Returns 0 unless the server is a map. Nodes share a key only if the map has too few.
+/// Returns 0 unless the server is a map. Nodes share a key only if the map has too few. An owner takes
+/// its first key.
 std::uint32_t LastWrites::key_of(NodeId node) const {
-  return scenario::is_map(scenario_) ? 1 + node % scenario_.publish.keys : 0;
+  if (!scenario::is_map(scenario_)) return 0;
+  const auto writer = static_cast<NodeId>(std::ranges::lower_bound(asked_, node) - asked_.begin());
+  return 1 + (scenario_.programs.owned ? writer : node % scenario_.publish.keys);
 }
 
 /// A node may refuse some of its writes, so it gets up to twice as many.

@@ -21,11 +21,26 @@ Access access_of(const scenario::Scenario& scenario, Version version) {
           .races = races};
 }
 
-void give_key(const scenario::Scenario& scenario, history::Operation& write) {
-  if (!scenario::is_map(scenario)) return;
-  const Access access = access_of(scenario, write.version);
+/// Of n owners, the first has the keys 1, 1 + n, 1 + 2n, and so on. An owner deletes only a key that it has
+/// set, so that each delete leaves a tombstone.
+void KeyChooser::give_key(history::Operation& write, NodeId writer) {
+  if (!scenario::is_map(scenario_)) return;
+  const Access access = access_of(scenario_, write.version);
   write.key = access.key;
   write.deletes = access.deletes;
+  if (!scenario_.programs.owned) return;
+
+  const auto owners = static_cast<std::uint32_t>(present_.size());
+  const std::uint32_t own_keys = (scenario_.publish.keys - writer - 1) / owners + 1;
+  write.key = 1 + writer + owners * ((access.key - 1) / owners % own_keys);
+  std::set<std::uint32_t>& present = present_[writer];
+  write.deletes &= !present.empty();
+  if (write.deletes) {
+    const auto next = present.lower_bound(write.key);
+    write.key = present.extract(next == present.end() ? present.begin() : next).value();
+  } else {
+    present.insert(write.key);
+  }
 }
 
 }  // namespace hearsay::workload

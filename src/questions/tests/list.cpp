@@ -105,7 +105,10 @@ std::vector<ListedTest> listed_tests() {
   server.workload = scenario::kWorkloadOfMaps;
   server.file.publish.versions = 1;
   server.file.programs.transport = scenario::Transport::packets;
-  server.file.programs.server.emplace().members.emplace();
+  server.file.cluster.nodes = kUsualNodes;
+  server.file.programs.owned = true;
+  server.file.programs.server = {.write = scenario::Ask(), .read = scenario::Ask(), .erase = scenario::Ask()};
+  server.file.programs.server->members.emplace();
   server.file.programs.server->actions = {
       {"one",
        {.role = "any", .within = kSecond, .effect = std::make_shared<scenario::Ask>(), .calm = kSecond}},

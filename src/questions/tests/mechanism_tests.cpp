@@ -46,9 +46,12 @@ class MechanismTests {
   }
 
   void add_tests_of_news() {
-    add("missed death", "One node dies while another one is paused. That one must catch up afterwards.", 4,
-        {search::step_of("freeze", "pause", of_last_, kSecond, 9 * kDetect),
-         search::step_of("death", "kill", fmt::format("nodes = {}", mortal_.front()), 2 * kDetect)});
+    // Even a correct node would revive the dead one if old packets of it came late. A pause would keep those
+    // in a socket, and the machine of a killed process would retransmit them.
+    add("missed death", "A machine dies while another node is cut off. That one must catch up afterwards.", 4,
+        {search::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", last_), kSecond,
+                         9 * kDetect),
+         search::step_of("death", "power-off", fmt::format("nodes = {}", mortal_.front()), 2 * kDetect)});
     add("stale news",
         "One node is paused until it counts as dead. Some news of that arrives long after its return, and "
         "must be rejected.",
@@ -90,17 +93,18 @@ class MechanismTests {
   void add_tests_of_rejoining() {
     const search::Step blip =
         search::step_of("blip", "power-off", of_last_ + "\nstate = \"keep\"", kEarly, kSecond / 10);
-    add("power blip", "The last machine loses power for {a moment}, which no peer notices. It must catch up.",
-        2, {blip}, kDetect)
-        .precedes_detection = true;
-    add("one-link blip",
+    add_blip("power blip",
+             "The last machine loses power for {a moment}, which no peer notices. It must catch up.", 2,
+             {blip}, kDetect);
+    add_blip(
+        "one-link blip",
         "The last machine loses power for {a moment}, and then reaches only the first node. It must catch up "
         "through that one.",
         3,
         {blip, search::step_of("dead links", "partition",
                                fmt::format("between = [{}, [{}]]", last_, fmt::join(middle_, ", ")), kEarly,
-                               3 * kDetect)})
-        .precedes_detection = true;
+                               3 * kDetect)},
+        0);
     add("graceful restart",
         "The last node is asked to leave, and starts again with its data directory. It must rejoin.", 2,
         {search::step_of("restart", "stop", of_last_ + "\nstate = \"keep\"", kEarly, kDetect / 2)}, kDetect);
@@ -129,6 +133,12 @@ class MechanismTests {
 
   static search::Step restart(NodeId node, Duration at, Duration down) {
     return search::step_of("restart", "kill", fmt::format("nodes = {}\nstate = \"keep\"", node), at, down);
+  }
+
+  void add_blip(std::string_view name, const char* about, std::size_t least_members,
+                std::vector<search::Step> steps, Duration after) {
+    Test& row = add(name, about, least_members, std::move(steps), after);
+    row.precedes_detection = row.meets_a_write = true;
   }
 
   /// Clients write until so long `after` the last step.

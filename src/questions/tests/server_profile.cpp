@@ -11,6 +11,7 @@
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/invariants.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/workload/generator.hpp"
 #include "questions/tests/profile.hpp"
 #include "questions/tests/simple_tests.hpp"
 #include "questions/tests/table.hpp"
@@ -53,6 +54,7 @@ class ServerTests {
         {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)});
     if (!is_one) add_faults_on_nodes();
     if (subject_.is_map()) add_rows_of_maps();
+    if (subject_.is_map() && subject_.file.programs.owned && members_.size() > 1 && !is_one) add_deletes();
     for (Test& row : rows_) row.is_early = true;
     if (!is_one && blank_.nodes > 1 && subject_.most_named) add_lost_name(*subject_.most_named);
     if (!is_one) {
@@ -179,6 +181,31 @@ class ServerTests {
     if (!subject_.has_one_process())
       with_keys(add("wrong clock", "The wall clock of one node is set back.", kMinute,
                     {step_of("step", "skew", any_node_ + "\nstep = \"-90s\"", kSecond)}, 120));
+  }
+
+  /// One owner gets all writes, and ends with well over a hundred tombstones. A server may compact them while
+  /// another node still has the deleted keys.
+  void add_deletes() {
+    constexpr Duration kAway = 10 * kSecond;
+    constexpr Duration kWrites = 750;
+    const scenario::Server& server = subject_.server().value();
+    const std::vector<NodeId> owners = workload::nodes_with_clients(subject_.file);
+    if (!server.erase || owners.empty() || owners.front() >= members_.back()) return;
+    const auto add_with = [&](std::string_view name, const char* about, Step step) {
+      Test& row = add(name, about, 50 * kSecond, {std::move(step)}, kWrites);
+      row.test.set("clients", "count", std::int64_t{owners.front()} + 1).is_durable &= subject_.crash;
+      if (blank_.find("publish", "keys") == nullptr)
+        row.test.set("publish", "keys", std::int64_t{server.read.value().asks_each_key ? 25 : 500});
+    };
+    add_with("many deletes", "One node is cut off for {45 seconds}, while an owner deletes many keys.",
+             step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", members_.back()), kAway,
+                     45 * kSecond));
+    add_with(
+        "missed deletes",
+        "One node is down for {two minutes}, while an owner deletes many keys. It restarts with its data "
+        "directory.",
+        step_of("outage", "kill", fmt::format("nodes = {}\nstate = \"keep\"", members_.back()), kAway,
+                2 * minute_));
   }
 
   /// Adds a row in which the cluster changes while clients write. Without --crash, only the versions after a

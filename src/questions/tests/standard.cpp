@@ -41,6 +41,17 @@ void spread_writes(search::TestCase& test) {
                              std::min(end, kMillisecond));
 }
 
+/// Moves all steps, so that the first one has a write in its middle. In a map, only an odd write is sure to
+/// have a time of its own.
+void aim_at_write(search::TestCase& test) {
+  if (test.versions == 0) return;
+  const search::Step& first = test.steps.front();
+  const Duration write = (std::max<Duration>(first.at() / test.interval - 1, 1) | 1) * test.interval;
+  const Duration half = first.length().value() / 2 / kMillisecond * kMillisecond;
+  const Duration shift = std::max(write - half, kMillisecond) - first.at();
+  for (search::Step& step : test.steps) step.set_at(step.at() + shift);
+}
+
 void drop_only_packets(Test& row) {
   for (search::Step& step : row.test.steps)
     if (step.drops_uniformly() && step.protocol.empty()) {
@@ -82,6 +93,7 @@ class SuiteFitter {
     for (Test& row : rows) {
       if (subject_.server()) fit_to_server(row);
       spread_writes(row.test);
+      if (row.meets_a_write) aim_at_write(row.test);
       row.test.set("run", "first_runs", kFirstRunsOfSuite).is_timed = true;
       if (row.test.nodes == 1) row.why_not = "it needs at least 2 nodes";
       StandardTest& test = suite_.tests.emplace_back(StandardTest{std::move(row)});

@@ -56,6 +56,7 @@ struct Test {
   bool times_actions = false;  ///< It shows nothing unless it judges a bound.
 
   bool precedes_detection = false;  ///< Its faults must end before the nodes detect them.
+  bool meets_a_write = false;       ///< A write must fall into its first step.
 
   /// Returns `about` with the true length of that step.
   std::string comment() const;

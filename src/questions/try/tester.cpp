@@ -7,6 +7,7 @@
 
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/flood.hpp"
 #include "programs/checks/same_failure.hpp"
 #include "programs/checks/signature.hpp"
 #include "questions/shrink/target.hpp"
@@ -105,7 +106,9 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
 
   if (std::ranges::count(demands_of(subject, !row.test.steps.empty()), bug.figure) > 0)
     failure.row.test.expectations.push_back(bug.expectation);
-  failure.row.test.budget.reset();
+  // The budget has ended this flood. Each smaller run would cost as much.
+  failure.can_shrink = !checks::is_flood(bug.finding) || !row.test.budget || failure.work <= *row.test.budget;
+  if (failure.can_shrink) failure.row.test.budget.reset();
   return failure;
 }
 

@@ -42,7 +42,7 @@ struct TryPlan {
 
 /// What it takes to examine the first run with a signature. The record has its example.
 struct Counterexample {
-  Test row;  ///< as it ran, but without a budget
+  Test row;  ///< as it ran, but without a budget, unless a flood has spent that
   record::Item bug = {};
   bool names_a_symptom = false;         ///< so other bugs may have its signature
   std::optional<Duration> waited = {};  ///< the longest quiet time after which it was still there

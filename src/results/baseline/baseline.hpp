@@ -25,12 +25,12 @@
 //   signatures  in how many runs each crash or the like came
 //   sum         of all these numbers: it detects edits by hand or by a merge
 //
-// A file has schema 8 only if a block has `clock` or `rates`.
+// A file has schema 9 only if it has programs or live runs. Schema 8 has the same keys, but an earlier method
+// measured those. Otherwise a file has schema 8 only if a block has `rates`; schema 7 lacks them and `clock`.
 //
-// Otherwise it has schema 7 only if it has programs. Only those have the keys from `figures` to `signatures`,
-// and may have 0 versions. Schema 6 lacks `findings`, `slowest` and many figures, and schema 5 also
-// `signatures`. So may a block in a newer file. Schemas 3 and 4 measured programs by an earlier method, and
-// schema 4 called that key `members`.
+// Only programs have the keys from `figures` to `signatures`, and may have 0 versions. Schema 6 lacks
+// `findings`, `slowest` and many figures, and schema 5 also `signatures`. So may a block in a newer file.
+// Schemas 3 and 4 measured programs by an earlier method, and schema 4 called that key `members`.
 //
 // Schema 2 has the same keys, but an earlier method measured them (measure/method.hpp).
 // first_schema.hpp describes schema 1. A block of an earlier schema stays as it is until it is measured
@@ -48,11 +48,9 @@
 namespace hearsay::baseline {
 
 inline constexpr std::string_view kSchema = "hearsay/baseline/3";
-inline constexpr std::string_view kSchemaWithMembers = "hearsay/baseline/4";
-inline constexpr std::string_view kSchemaOfPrograms = "hearsay/baseline/5";
-inline constexpr std::string_view kSchemaWithSignatures = "hearsay/baseline/6";
-inline constexpr std::string_view kSchemaWithFindings = "hearsay/baseline/7";
-inline constexpr std::string_view kSchemaWithClock = "hearsay/baseline/8";
+inline constexpr std::string_view kSchemaPrefix = "hearsay/baseline/";
+inline constexpr int kSchemaWithRates = 8;
+inline constexpr int kNewestSchema = 9;
 
 /// Limits on a baseline, so that reading one cannot exhaust memory: runs of a scenario, numbers in the file,
 /// and bytes of the file.
@@ -69,8 +67,11 @@ struct Block {
   std::string time = {};     ///< "virtual" or "real" for a user's program; else empty
   bool clock_waits = false;  ///< Its live runs left out the lag of the machine.
   measure::Method method = measure::Method::present;
+  int earlier_schema = 0;  ///< The schema of `earlier`, if there is one.
   std::string earlier =
       {};  ///< of an earlier schema: the whole block as JSON, which is written back unchanged
+
+  bool is_simulated() const { return time.empty() && world != "live"; }
 };
 
 /// The blocks, by scenario name.

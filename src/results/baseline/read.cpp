@@ -20,25 +20,24 @@ namespace {
 namespace fs = std::filesystem;
 using measure::Method;
 
-constexpr std::string_view kSchemas = "hearsay/baseline/";
-
-/// The number of a schema is that of the method that measured it, up to 3.
-Method method_of(const Object& object) {
+int schema_of(const Object& object) {
   const std::string schema = object.text("schema");
-  if (schema == kSchemaOfPrograms || schema == kSchemaWithSignatures || schema == kSchemaWithFindings ||
-      schema == kSchemaWithClock)
-    return Method::present;
-  if (schema == kSchemaWithMembers) return Method::third;
-  for (const Method method : {Method::first, Method::second, Method::third})
-    if (schema == fmt::format("{}{}", kSchemas, static_cast<int>(method))) return method;
-  const std::string number = schema.starts_with(kSchemas) ? schema.substr(kSchemas.size()) : "";
+  for (int known = 1; known <= kNewestSchema; ++known)
+    if (schema == fmt::format("{}{}", kSchemaPrefix, known)) return known;
+  const std::string number = schema.starts_with(kSchemaPrefix) ? schema.substr(kSchemaPrefix.size()) : "";
   if (!number.empty() && number[0] != '0' && number.find_first_not_of("0123456789") == std::string::npos)
     object.refuse(
         "schema",
         fmt::format("{} is of a newer release of Hearsay; this release reads up to \"{}\"; upgrade Hearsay",
-                    quote(shortened(schema)), kSchemaWithClock));
+                    quote(shortened(schema)), fmt::format("{}{}", kSchemaPrefix, kNewestSchema)));
   object.refuse("schema", fmt::format("must be \"{}\", not {}; measure again with --update into another file",
                                       kSchema, quote(shortened(schema))));
+}
+
+/// The number of a schema is that of the method that measured it, up to 3.
+Method method_of(int schema) {
+  if (schema == kNewestSchema) return Method::present;
+  return schema > 4 ? Method::fifth : static_cast<Method>(std::min(schema, 3));
 }
 
 /// Reads rows of one number a run.
@@ -131,8 +130,9 @@ Block read_block(const Object& object, Method method, std::uint64_t& numbers_lef
               .keys = read_keys(object.object("keys")),
               .method = method};
   if (method == Method::third && !object.has("time") && !object.has("acknowledged"))
-    block.method = Method::present;  // of a model
+    block.method = Method::fifth;  // of a model
   if (object.has("time")) block.time = one_of(object, "time", "virtual", "real");
+  if (block.method == Method::fifth && block.is_simulated()) block.method = Method::present;
   block.clock_waits = object.has("clock") && one_of(object, "clock", "waiting", "wall") == "waiting";
   block.figures = {.seed = object.number("seed", 0, kAny),
                    .nodes = static_cast<std::uint32_t>(object.number("nodes", 1, kMaxNodes)),
@@ -168,18 +168,20 @@ Baseline read_text(std::string_view text, const std::string& file) {
   if (!json.contains("schema"))
     throw InputError(
         fmt::format("{}: is not a baseline: it has no \"schema\", which must be \"{}\"", file, kSchema));
-  const Method method = method_of(object);
+  const int schema_of_file = schema_of(object);
   object.allow({"schema", "scenarios"});
   Baseline baseline;
   std::uint64_t numbers_left = kMostNumbers;
   const Object scenarios = object.object("scenarios");
   for (const std::string& name : scenarios.keys()) {
     const Object written = scenarios.object(name);
-    Block block = read_block(written, written.has("schema") ? method_of(written) : method, numbers_left);
+    const int schema = written.has("schema") ? schema_of(written) : schema_of_file;
+    Block block = read_block(written, method_of(schema), numbers_left);
     if (block.method != Method::present) {
       nlohmann::json earlier = written.json();
-      earlier.emplace("schema", object.text("schema"));
+      earlier.erase("schema");
       block.earlier = earlier.dump();
+      block.earlier_schema = schema;
     }
     baseline.emplace(name, std::move(block));
   }

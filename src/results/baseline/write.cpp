@@ -20,6 +20,8 @@ namespace {
 namespace fs = std::filesystem;
 using Json = nlohmann::json;
 
+constexpr int kLeastSchema = 3;
+
 Json object(const Block& block) {
   if (!block.earlier.empty()) return Json::parse(block.earlier);
   const regression::Samples& figures = block.figures;
@@ -60,27 +62,28 @@ Json object(const Block& block) {
   return all;
 }
 
-/// Returns the oldest schema that can hold the blocks.
-std::string_view schema_of(const Baseline& baseline) {
-  if (std::ranges::any_of(baseline, [](const auto& each) {
-        return each.second.clock_waits || !each.second.figures.rates.empty();
-      }))
-    return kSchemaWithClock;
-  std::string_view schema = kSchema;
-  for (const auto& [name, block] : baseline) {
-    if (block.figures.findings) return kSchemaWithFindings;
-    if (block.figures.signatures) schema = kSchemaWithSignatures;
-    if (block.earlier.empty() && !block.time.empty() && schema == kSchema) schema = kSchemaOfPrograms;
-  }
-  return schema;
+/// Returns the oldest schema that can hold the block.
+int schema_for(const Block& block) {
+  if (!block.earlier.empty())
+    return block.method == measure::Method::fifth ? block.earlier_schema : kLeastSchema;
+  if (!block.is_simulated()) return kNewestSchema;
+  return block.figures.rates.empty() ? kLeastSchema : kSchemaWithRates;
 }
+
+std::string name_of_schema(int schema) { return fmt::format("{}{}", kSchemaPrefix, schema); }
 
 }  // namespace
 
 std::string to_text(const Baseline& baseline) {
+  int schema = kLeastSchema;
+  for (const auto& [name, block] : baseline) schema = std::max(schema, schema_for(block));
   Json scenarios = Json::object();
-  for (const auto& [name, block] : baseline) scenarios[name] = object(block);
-  const Json all = {{"schema", schema_of(baseline)}, {"scenarios", scenarios}};
+  for (const auto& [name, block] : baseline) {
+    scenarios[name] = object(block);
+    if (!block.earlier.empty() && block.earlier_schema != schema)
+      scenarios[name]["schema"] = name_of_schema(block.earlier_schema);
+  }
+  const Json all = {{"schema", name_of_schema(schema)}, {"scenarios", scenarios}};
   try {
     return all.dump(1) + '\n';
   } catch (const Json::type_error&) {

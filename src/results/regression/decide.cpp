@@ -8,6 +8,7 @@
 #include "results/regression/alarms.hpp"
 #include "results/regression/amounts.hpp"
 #include "results/regression/differences.hpp"
+#include "results/regression/old_samples.hpp"
 #include "results/regression/paired_test.hpp"
 #include "results/regression/unpaired_test.hpp"
 #include "results/verdict/doubt.hpp"
@@ -211,6 +212,7 @@ std::vector<Change> compare(const Samples& before, const NewRuns& now, const Ter
     std::vector<Metric> metrics =
         metrics_of(before, samples, nodes, same_node_faults(terms.old_keys, now.scenario));
     add_alarms(before, samples, now, terms, metrics);
+    if (before.has_earlier_rules && outcome.programs) leave_out_redefined(before, *outcome.programs, metrics);
     return Scales(before, samples, nodes, terms.error).weigh(std::move(metrics));
   };
   const bool is_exact = !verdict::in_doubt(now.outcome) || has_only_slack(now.outcome);

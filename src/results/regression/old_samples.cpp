@@ -1,8 +1,13 @@
 #include "results/regression/old_samples.hpp"
 
 #include <algorithm>
+#include <array>
 #include <initializer_list>
+#include <set>
 #include <string_view>
+
+#include "programs/checks/flaws.hpp"
+#include "programs/checks/signature.hpp"
 
 namespace hearsay::regression {
 namespace {
@@ -17,6 +22,7 @@ bool is_about(std::string_view that, std::initializer_list<std::string_view> met
 
 void keep_comparable(Samples& figures, const Measuring& measuring) {
   const bool is_third = measuring.method == measure::Method::third;
+  figures.has_earlier_rules = measuring.of_programs && measuring.method < measure::Method::present;
   if (measuring.method >= measure::Method::fourth || (is_third && !measuring.of_programs)) return;
   if (measuring.of_programs) {
     figures = {.seed = figures.seed,
@@ -27,7 +33,8 @@ void keep_comparable(Samples& figures, const Measuring& measuring) {
                .facts = figures.facts,
                .named = is_third ? figures.named : decltype(figures.named)(),
                .paired = false,
-               .has_commits = !is_third || !measuring.kills};
+               .has_commits = !is_third || !measuring.kills,
+               .has_earlier_rules = true};
     std::erase_if(figures.facts, [&](const auto& fact) {
       return is_third ? is_about(fact.first, {"commit", "coverage", "recovery", "messages"}) ||
                             (measuring.kills && is_about(fact.first, {"lost"}))
@@ -38,6 +45,37 @@ void keep_comparable(Samples& figures, const Measuring& measuring) {
     std::erase_if(figures.facts, [](const auto& fact) { return is_about(fact.first, {"coverage"}); });
   }
   figures.has_earlier_method = true;
+}
+
+void leave_out_redefined(const Samples& before, const measure::Programs& now, std::vector<Metric>& metrics) {
+  std::set<std::string, std::less<>> subjects = now.redefined;
+  for (const measure::Finding& finding : now.findings) {
+    const std::optional<std::string>& former = finding.former_signature;
+    // If the baseline could have shown the finding and did not, the program has changed.
+    if (!former || (!former->empty() && before.findings && !before.findings->contains(*former))) continue;
+    subjects.insert({checks::signature_of(finding), *former, finding.figure});
+  }
+  const std::array of_data = {checks::kMissing,     checks::kGone,   checks::kDiverged, checks::kOrphans,
+                              checks::kUndelivered, checks::kBehind, checks::kUnsynced};
+  const bool has_other_data =
+      std::ranges::any_of(of_data, [&](std::string_view figure) { return subjects.contains(figure); });
+  if (has_other_data) {
+    for (const std::string_view figure : of_data) subjects.emplace(figure);
+    subjects.emplace(checks::kDataRecovery);
+  }
+  for (Metric& metric : metrics) {
+    const bool is_of_commits = metric.figure == nullptr && metric.kind != Kind::signature &&
+                               !metric.is_traffic() && metric.subject != "acknowledged";
+    const bool is_redefined =
+        subjects.contains(metric.subject) || (has_other_data && is_of_commits) ||
+        (metric.kind == Kind::bound && metric.figure != nullptr && subjects.contains(metric.figure->name));
+    if (!is_redefined || metric.alarm == Reason::storm) continue;
+    metric.gap = Reason::other_method;
+    metric.alarm.reset();
+  }
+  // Nothing can have got worse in a count of 0, so its lack in the baseline is not worth a word.
+  std::erase_if(metrics,
+                [](const Metric& each) { return each.subject == checks::kNotRefilled && each.now == 0; });
 }
 
 }  // namespace hearsay::regression

@@ -3,6 +3,7 @@
 // Which figures of an earlier release can be compared with today's.
 
 #include "measure/method.hpp"
+#include "results/regression/metrics.hpp"
 #include "results/regression/samples.hpp"
 
 namespace hearsay::regression {
@@ -17,5 +18,9 @@ struct Measuring {
 
 /// Removes the rows that had another meaning than today.
 void keep_comparable(Samples& figures, const Measuring& measuring);
+
+/// `before` has the rules of release 0.10. This marks the metrics as not compared to which these rules would
+/// have given other values in the new runs.
+void leave_out_redefined(const Samples& before, const measure::Programs& now, std::vector<Metric>& metrics);
 
 }  // namespace hearsay::regression

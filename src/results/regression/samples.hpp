@@ -69,6 +69,7 @@ struct Samples {
   bool paired = true;       ///< a seed gives the same faults and choices today as it did for these runs
   bool has_commits = true;  ///< `committed` means the same today
   bool has_earlier_method = false;  ///< Rows that had another meaning are left out.
+  bool has_earlier_rules = false;   ///< Release 0.10 or an earlier one has judged these runs of programs.
 
   std::size_t runs() const { return committed.size(); }
 };

@@ -326,10 +326,11 @@ struct NodesKeys : KeysOfTable {
   TypedKey<std::string> coverage =
       add("coverage", plain_text("coverage"),
           {"the folder that collects the coverage counters of all runs; nodes then end gracefully", "none"});
-  TypedKey<bool> owned = add("owned", yes_or_no(),
-                             {"a write belongs to the node that acknowledged it: eventually, all nodes must "
-                              "serve exactly the writes that their owners serve",
-                              "false"});
+  TypedKey<bool> owned =
+      add("owned", yes_or_no(),
+          {"a write belongs to the node that acknowledged it: eventually, all nodes must "
+           "serve exactly the writes that their owners serve. With {key}, all writes of a key go to one node",
+           "false"});
   DeclaredKey group = add_table("group", "nodes.group");
 };
 

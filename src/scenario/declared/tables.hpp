@@ -115,10 +115,10 @@ struct PublishKeys : KeysOfTable {
   TypedKey<std::int64_t> fanout =
       add("fanout", +[](const KeyContext& context) { return count_of_nodes(1, *context.members, 3); },
           {"to how many random nodes the initiator sends each version", "the fanout of [gossip]"});
-  TypedKey<std::int64_t> keys =
-      add("keys", whole_number(1, kMostKeys, 10),
-          {"how many different keys versions can write; needs \"entries\", or a server with {key}",
-           fmt::to_string(plain().publish.keys)});
+  TypedKey<std::int64_t> keys = add("keys", whole_number(1, kMostKeys, 10),
+                                    {"how many different keys versions can write; needs \"entries\", or a "
+                                     "server with {key}. With \"owned\", each node gets at least one",
+                                     fmt::to_string(plain().publish.keys)});
   DeclaredKey entries =
       add("entries", "a whole number from 0 to \"keys\", such as 1",
           {"how many keys each version writes; above 0, nodes write the versions, not the initiator",
@@ -175,10 +175,10 @@ struct RunKeys : KeysOfTable {
 struct ClientsKeys : KeysOfTable {
   ClientsKeys() : KeysOfTable("clients") {}
 
-  TypedKey<std::int64_t> count =
-      add("count", whole_number(1, 10'000, 10),
-          {"how many clients a Maelstrom program has; each asks one node, and has one open request",
-           "one for each node"});
+  TypedKey<std::int64_t> count = add("count", whole_number(1, 10'000, 10),
+                                     {"how many clients a Maelstrom program has; each asks one node, and has "
+                                      "one open request. With \"owned\", only so many servers get writes",
+                                      "one for each node"});
   TypedKey<std::int64_t> reads = add("reads", whole_number(0, 1'000'000, 100),
                                      {"how often the clients of a Maelstrom program read among the writes",
                                       "once for each write, at most 1000"});

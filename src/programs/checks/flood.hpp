@@ -1,0 +1,36 @@
+#pragma once
+
+// Tells a flood from a budget that is only too small. In a flood, nodes keep each other busy. So only the
+// packets count that arrive.
+
+#include <cstdint>
+#include <deque>
+#include <optional>
+
+#include "programs/history/history.hpp"
+
+namespace hearsay::checks {
+
+bool is_flood(const measure::Finding& finding);
+
+class FloodMeter final : public history::Observer {
+ public:
+  /// The history must outlive it.
+  explicit FloodMeter(const history::History& history) : history_(history) {}
+
+  void observe(const history::Record& record) override;
+
+  /// Whether so many packets have just arrived that a run without faults should serve as a yardstick.
+  bool is_high() const { return exceeds(0); }
+
+  /// Returns nothing unless far more packets have just arrived than in that run.
+  std::optional<measure::Finding> flood_beside(const history::Calm& calm) const;
+
+ private:
+  bool exceeds(std::uint64_t usual) const;
+
+  const history::History& history_;
+  std::deque<Tick> arrivals_;  // These lie within Calm::kWindow of the last one.
+};
+
+}  // namespace hearsay::checks

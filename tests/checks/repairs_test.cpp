@@ -1,0 +1,211 @@
+// What a peer still has, a node can get again.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "programs/checks/judge.hpp"
+#include "programs/checks/kinds.hpp"
+#include "programs/checks/signature.hpp"
+#include "tests/checks/written.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+
+class Repairs : public ::testing::Test {
+ protected:
+  using Change = history::NodeChange;
+
+  static scenario::Scenario with_members(const std::string& workload = "versions") {
+    scenario::Scenario scenario =
+        written_server(workload, [](scenario::Server& it) { it.members.emplace(); });
+    scenario.faults.emplace_back().name = "outage";
+    return scenario;
+  }
+
+  static void believe_all(Written& run, Tick at) {
+    for (NodeId node = 0; node < 3; ++node)
+      for (NodeId about = 0; about < 3; ++about)
+        if (node != about) run.add(history::Belief{at, node, about, true});
+  }
+
+  /// Node 2 is down from 3 s to 4 s.
+  static void restart(Written& run, const std::string& lost = "") {
+    run.add(Change{.at = 3 * kSecond,
+                   .node = 2,
+                   .what = Change::What::killed,
+                   .by = 1,
+                   .was_up = true,
+                   .way = Change::Way::power_off,
+                   .lost = lost,
+                   .comes_back = true});
+    for (const auto what : {Change::What::starts, Change::What::ready}) run.add(Change{4 * kSecond, 2, what});
+  }
+
+  /// Node 2 loses a version with its power. The others serve `at_peers` in the end.
+  static measure::Programs after_power_loss(const scenario::Scenario& scenario, NodeId writer,
+                                            const std::vector<Slot>& at_peers, bool rejoins = true) {
+    Written run(scenario);
+    believe_all(run, 0);
+    run.read(2 * kSecond, 2, {run.write(kSecond, writer)});
+    restart(run, "3 bytes");
+    if (rejoins) believe_all(run, 5 * kSecond);
+    if (!rejoins) run.add(history::Belief{9 * kSecond, 0, 2, false});
+    run.read(50 * kSecond, 2, {});
+    for (const NodeId node : {0U, 1U}) run.read(50 * kSecond, node, at_peers);
+    return run.end();
+  }
+
+  /// Node 2 never gets a write that comes a second after its restart. `between` comes before that write.
+  static measure::Programs after_missed_write(const std::vector<history::Record>& between,
+                                              const std::string& workload = "versions") {
+    scenario::Scenario scenario = with_members(workload);
+    scenario.programs.durable = false;
+    Written run(scenario);
+    believe_all(run, 0);
+    restart(run);
+    for (const history::Record& record : between) run.add(record);
+    const Slot missed = run.write(5 * kSecond, 0, workload == "map" ? 1 : 0);
+    believe_all(run, 9 * kSecond);
+    const Slot later = run.write(10 * kSecond, 0, workload == "map" ? 2 : 0);
+    for (const NodeId node : {0U, 1U}) run.read(50 * kSecond, node, {missed, later});
+    run.read(50 * kSecond, 2, {later});
+    return run.end();
+  }
+};
+
+TEST_F(Repairs, APowerLossExcusesNoCopyThatPeersHave) {
+  const measure::Finding finding = mistakes_in(after_power_loss(with_members(), 0, {0})).at(0);
+  EXPECT_EQ(finding.figure, kMissing);
+  EXPECT_THAT(finding.text, HasSubstr("Nodes 0 and 1 have it"));
+}
+
+TEST_F(Repairs, TheFormerWarningStillMatchesKnownAndAbsent) {
+  const std::vector<measure::Finding> findings = mistakes_in(after_power_loss(with_members(), 0, {0}));
+  scenario::Search search;
+  search.known["not-synced"] = "";
+  EXPECT_EQ(entry_for(findings.at(0), search), "not-synced");
+  EXPECT_EQ(finding_with("not-synced", findings), findings.data());
+}
+
+TEST_F(Repairs, APowerLossExcusesTheOnlyCopy) {
+  const measure::Programs found = after_power_loss(with_members(), 2, {});
+  EXPECT_THAT(mistakes_in(found), IsEmpty());
+  EXPECT_EQ(found.count_of(kUnsynced), 1U);
+}
+
+TEST_F(Repairs, NobodyCanRepairANodeThatItsLostDataKeepsOutside) {
+  EXPECT_THAT(mistakes_in(after_power_loss(with_members(), 0, {0}, false)), IsEmpty());
+}
+
+TEST_F(Repairs, AProgramThatPromisesNoDeliveryKeepsItsWarning) {
+  scenario::Scenario scenario = with_members();
+  scenario.expectations = {scenario::expectation_of_none(*figure_named(kMissing))};
+  scenario.expectations[0].severity = scenario::Severity::warn;
+  EXPECT_EQ(after_power_loss(scenario, 0, {0}).count_of(kUnsynced), 1U);
+}
+
+TEST_F(Repairs, ALogDoesNotShowThatARestartedNodeStillHasItsWrite) {
+  Written run(with_members());
+  believe_all(run, 0);
+  run.add(history::Sample{kSecond, 2, {run.write(kSecond, 2)}, false});
+  restart(run, "3 bytes");
+  believe_all(run, 5 * kSecond);
+  EXPECT_THAT(mistakes_in(run.end()), IsEmpty());
+}
+
+TEST_F(Repairs, ARestartedNodeOwesTheWritesOfAPeerThatBelievedItAlive) {
+  EXPECT_EQ(after_missed_write({}).count_of(kMissing), 1U);
+  EXPECT_EQ(after_missed_write({}, "map").count_of(kDiverged), 1U);
+}
+
+TEST_F(Repairs, ItOwesNoWriteOfAPeerThatBelievedItDead_OrKnewOnlyItsEarlierIdentity) {
+  for (const bool is_outdated : {false, true})
+    for (const char* workload : {"versions", "map"})
+      EXPECT_THAT(mistakes_in(after_missed_write({history::Belief{4 * kSecond + 1, 0, 2, false, is_outdated}},
+                                                 workload)),
+                  IsEmpty());
+}
+
+TEST_F(Repairs, AWriteThatARestartedNodeLogsAgainIsARepair) {
+  for (const bool logs_again : {true, false}) {
+    Written run(with_members());
+    const Slot version = run.write(kSecond, 0);
+    for (NodeId node = 0; node < 3; ++node) run.add(history::Sample{2 * kSecond, node, {version}, false});
+    restart(run);
+    for (const Tick at : {24 * kSecond, 44 * kSecond})
+      if (logs_again) run.add(history::Sample{at, 2, {version}, false});
+    const measure::Programs found = run.end();
+    EXPECT_EQ(found.tally_of(kDataRecovery).value().greatest, logs_again ? 20 * kSecond : 0);
+    EXPECT_EQ(found.tally_of(kNotRefilled).value().sum, logs_again ? 0 : 1);
+  }
+}
+
+/// Node 2 owns key 1. It writes it at 1 s, and all nodes serve that at 2 s.
+class Registry : public Repairs {
+ protected:
+  static scenario::Scenario owned() {
+    scenario::Scenario scenario = written_server("map");
+    scenario.faults.emplace_back().name = "outage";
+    scenario.programs.owned = true;
+    scenario.expectations = {scenario::expectation_of_none(*figure_named(kForgotten))};
+    return scenario;
+  }
+
+  Registry() { run_.read_all(2 * kSecond, {run_.write(kSecond, 2, 1)}); }
+
+  std::vector<std::string> findings_if(const std::vector<Slot>& at_owner, const std::vector<Slot>& at_peers) {
+    run_.read(50 * kSecond, 2, at_owner);
+    for (const NodeId node : {0U, 1U}) run_.read(50 * kSecond, node, at_peers);
+    std::vector<std::string> all;
+    for (const measure::Finding& each : judge(owned(), run_.end().findings).failures())
+      all.push_back(stem_of(each));
+    return all;
+  }
+
+  Written run_{owned()};
+};
+
+TEST_F(Registry, PeersMustDropAKeyThatItsOwnerHasDeleted) {
+  run_.write(5 * kSecond, 2, 1, true);
+  EXPECT_THAT(findings_if({}, {0}), ElementsAre("diverges: a deleted key stays"));
+}
+
+TEST_F(Registry, PeersMustServeTheNewValue) {
+  EXPECT_THAT(findings_if({run_.write(5 * kSecond, 2, 1)}, {0}), ElementsAre("diverges: an old value stays"));
+}
+
+TEST_F(Registry, AnOwnerThatStaysUpMustKeepItsKey) {
+  EXPECT_THAT(findings_if({}, {}), ElementsAre("write-lost"));
+}
+
+TEST_F(Registry, TheKeyOfAnEarlierLifeIsOneFailure) {
+  restart(run_);
+  EXPECT_THAT(findings_if({run_.write(5 * kSecond, 2, 1)}, {0}), ElementsAre("orphan: of an earlier life"));
+}
+
+TEST_F(Registry, PeersMustServeAKeyThatItsOwnerHasKept) {
+  restart(run_);
+  EXPECT_THAT(findings_if({0}, {}), ElementsAre("diverges: a key is missing"));
+}
+
+TEST_F(Registry, ADurableOwnerNeedsOnlyItsLastWrite) {
+  run_.write(2 * kSecond + 1, 2, 1, true);
+  restart(run_);
+  EXPECT_THAT(findings_if({}, {}), IsEmpty());
+}
+
+TEST_F(Registry, ADurableOwnerMustKeepItsDelete) {
+  run_.write(2 * kSecond + 1, 2, 1, true);
+  restart(run_);
+  EXPECT_THAT(findings_if({0}, {0}), ElementsAre("forgets-its-own"));
+}
+
+}  // namespace
+}  // namespace hearsay::checks
