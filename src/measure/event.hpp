@@ -54,6 +54,8 @@ struct Event {
   bool is_packet = false;      ///< send: between servers
   bool is_outdated = false;    ///< With believes_dead, `from` knows only an earlier life of `to`.
   Connection connection = {};  ///< of such a packet
+  std::uint32_t key = 0;       ///< With publish, a client writes this key of a server's map.
+  bool deletes = false;        ///< It deletes that key.
 
   friend auto operator<=>(const Event&, const Event&) = default;
 };

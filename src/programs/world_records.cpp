@@ -121,7 +121,11 @@ void World::observe(const history::Record& record) {
   ledger_.open(write->version, write->invoked);
   network_.faults().unsettled();
   observer_.published(write->version);
-  events_.add({.at = write->invoked, .kind = Kind::publish, .version = write->version});
+  events_.add({.at = write->invoked,
+               .kind = Kind::publish,
+               .version = write->version,
+               .key = write->key,
+               .deletes = write->deletes});
 }
 
 }  // namespace hearsay::programs

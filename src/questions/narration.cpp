@@ -51,6 +51,8 @@ class Narration {
     const bool lasts = figure != nullptr && figure->story == checks::Figure::Story::members;
     if (version_ == 0 && !lasts) end_ = flaw.at;
     if (scenario.programs.command.empty()) find_who_lacks();
+    for (const Event& event : events)
+      if (is_write(event) && event.version == version_) key_ = event.key;
     for (const Event& event : events) {
       if (event.kind == Event::Kind::down || event.kind == Event::Kind::up)
         changes_[event.to].push_back(&event);
@@ -96,7 +98,7 @@ class Narration {
     }
   }
 
-  Wording wording() const { return {scenario_, version_}; }
+  Wording wording() const { return {scenario_, version_, key_}; }
   bool tells(const Event& event) const { return wording().tells(event); }
 
   /// What became of a message that did not simply arrive. Empty if it did.
@@ -261,6 +263,7 @@ class Narration {
   const scenario::Scenario& scenario_;
   const std::vector<Event>& events_;
   Version version_;             // 0: the flaw is about no version
+  std::uint32_t key_ = 0;       // In a map, that version writes this key.
   NodeId node_;                 // kInitiator: about no node
   NodeId writer_ = kInitiator;  // got the version from a client
   Tick written_ = kNever;

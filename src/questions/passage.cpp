@@ -11,7 +11,6 @@
 #include "base/units.hpp"
 #include "faults/played.hpp"
 #include "programs/workload/kinds.hpp"
-#include "programs/workload/map.hpp"
 #include "questions/story.hpp"
 #include "results/report/table.hpp"
 #include "scenario/groups.hpp"
@@ -34,8 +33,7 @@ std::string named(const scenario::Scenario& scenario, const std::set<NodeId>& no
 }  // namespace
 
 bool Wording::tells(const Event& event) const {
-  if (scenario::is_map(scenario_) && version_ != 0 && is_write(event))
-    return workload::access_of(scenario_, event.version).key == workload::access_of(scenario_, version_).key;
+  if (scenario::is_map(scenario_) && version_ != 0 && is_write(event)) return event.key == key_;
   return version_ != 0 && (event.version == version_ || std::ranges::count(event.more, version_) > 0);
 }
 
@@ -87,9 +85,8 @@ std::string Wording::sentence(const Passage& passage) const {
            : version_ == 0 || scenario::is_map(scenario_) ? "a client writes"
                                                           : "a client makes another write";
   if (scenario::is_map(scenario_)) {
-    const workload::Access access = workload::access_of(scenario_, event.version);
     return fmt::format("a client {} key {} at {}",
-                       access.deletes ? "deletes" : fmt::format("writes {} to", event.version), access.key,
+                       event.deletes ? "deletes" : fmt::format("writes {} to", event.version), event.key,
                        named(scenario_, {event.to}));
   }
   if (kind.is_sum())

@@ -41,7 +41,9 @@ struct Passage {
 /// The words of a story about one version. 0: it is about none.
 class Wording {
  public:
-  Wording(const scenario::Scenario& scenario, Version version) : scenario_(scenario), version_(version) {}
+  /// In a map, the version has written `key`.
+  Wording(const scenario::Scenario& scenario, Version version, std::uint32_t key)
+      : scenario_(scenario), version_(version), key_(key) {}
 
   /// Whether the event has that version. The story of a map is that of one key.
   bool tells(const measure::Event& event) const;
@@ -58,6 +60,7 @@ class Wording {
 
   const scenario::Scenario& scenario_;
   Version version_;
+  std::uint32_t key_;
 };
 
 }  // namespace hearsay::questions
