@@ -120,6 +120,8 @@ void merge(std::optional<Programs>& into, std::optional<Programs>&& next, std::u
   into->figures.resize(run);
   into->figures.push_back(next->figures.empty() ? Tallies() : std::move(next->figures.front()));
   if (into->repeats.empty()) into->repeats = std::move(next->repeats);
+  for (Programs::WorstCase& each : next->worst_cases)
+    into->worst_cases.emplace_back(std::move(each)).run = run;
   for (Finding& finding : next->findings) finding.run = run;
   std::ranges::move(next->findings, std::back_inserter(into->findings));
 }
@@ -136,6 +138,14 @@ std::vector<Finding> Programs::findings_of(std::string_view figure) const {
   std::ranges::copy_if(findings, std::back_inserter(all),
                        [figure](const Finding& each) { return each.figure == figure; });
   return all;
+}
+
+std::string Programs::worst_case_of(std::string_view metric, std::size_t run) const {
+  for (const WorstCase& each : worst_cases)
+    if (each.run == run && each.metric == metric) return each.text;
+  for (const Finding& each : findings)
+    if (each.run == run && each.figure == metric) return each.text;
+  return "";
 }
 
 std::uint64_t Programs::count_of(std::string_view figure) const {

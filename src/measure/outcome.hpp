@@ -255,6 +255,14 @@ struct Programs {
   /// Why nothing in any run could have raised a figure, by its name.
   std::map<std::string, std::string, std::less<>> inapplicable = {};
 
+  /// Tells in words what gave a metric its value in one run. It is no mistake. Stores do not keep it.
+  struct WorstCase {
+    std::string metric;
+    std::string text;
+    std::uint32_t run = 0;
+  };
+  std::vector<WorstCase> worst_cases = {};
+
   /// Release 0.10 would have given these figures another value in some run. Stores do not keep this.
   std::set<std::string, std::less<>> redefined = {};
 
@@ -319,6 +327,9 @@ struct Programs {
   /// The findings of a figure; with "", the plain warnings.
   std::vector<Finding> findings_of(std::string_view figure) const;
   std::uint64_t count_of(std::string_view figure) const;
+
+  /// Returns the worst case of a metric in a run, or else its first finding there. It may be empty.
+  std::string worst_case_of(std::string_view metric, std::size_t run) const;
 
   /// A figure of all runs together. Nothing if some run lacks it.
   std::optional<Tally> tally_of(std::string_view figure) const;

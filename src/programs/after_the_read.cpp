@@ -35,10 +35,10 @@ bool AfterTheRead::may_flood() const {
 
 /// The run without faults gets the same budget. If that is too small for it, too, nobody is blamed.
 void AfterTheRead::look_for_flood() {
-  if (has_failed_ || interrupted_ || !has_spent_budget() || !flood_meter_.is_high()) return;
+  if (has_failed_ || interrupted_ || !has_spent_budget() || !flood_meter_.is_high(now())) return;
   const std::optional<history::Calm> calm =
       second_runs_.calm(scenario_.cluster.nodes, true, now(), scenario_.clients.budget);
-  std::optional<measure::Finding> flood = calm ? flood_meter_.flood_beside(*calm) : std::nullopt;
+  std::optional<measure::Finding> flood = calm ? flood_meter_.flood_beside(*calm, now()) : std::nullopt;
   if (!flood) return;
   world_.found().add(checks::kCrashes, *std::move(flood));
   world_.found().cut_short = false;  // No larger budget would help.
@@ -76,6 +76,8 @@ Duration AfterTheRead::patience_with(const measure::Flaw& flaw) {
 }
 
 std::optional<Duration> AfterTheRead::lesson_on(const measure::Flaw& flaw) {
+  if (const auto& brief = scenario_.programs.short_wait; brief && brief->stems.contains(flaw.kind))
+    return brief->length;
   return haste_.ends_at_failure ? observer_.recall({measure::Lesson::Of::failure, flaw.kind}) : std::nullopt;
 }
 

@@ -11,6 +11,8 @@
 #include "programs/after_the_read.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
+#include "programs/checks/kinds.hpp"
+#include "programs/checks/signature.hpp"
 #include "programs/checks/wait.hpp"
 #include "programs/host/errors.hpp"
 #include "programs/purpose.hpp"
@@ -144,7 +146,9 @@ class Phases : private AfterTheRead {
   }
 
   std::string why_broken_off() {
-    return goes_on() ? "" : world_.found().cut_short ? measure::kCutShort : "the run did not come to its end";
+    return goes_on()                  ? ""
+           : world_.found().cut_short ? checks::why_cut_short(world_.found())
+                                      : "the run did not come to its end";
   }
 
   /// Starts all nodes, and waits until the cluster has formed. Throws CannotRun if it does not, since the
@@ -159,7 +163,7 @@ class Phases : private AfterTheRead {
     if (!goes_on()) return;
     if (client.forms() > now()) throw CannotRun(client.why_not_formed());
     world_.history().add(history::PhaseChange{now(), history::Phase::idle});
-    if (world_.cluster().is_virtual() || scenario_.run.age) step_until(now() + idle_);
+    if (world_.cluster().is_virtual() || scenario_.run.age) idle_until(now() + idle_);
     if (goes_on()) world_.begin();
   } catch (const CannotRun&) {
     has_failed_ = std::ranges::any_of(
@@ -275,6 +279,7 @@ class Phases : private AfterTheRead {
 
   /// `quiet` counts from the end of the faults.
   void watch_until_right(Duration quiet) {
+    constexpr std::uint64_t kLooksToShorten = 5;
     const Tick began = wait_began_;
     const auto may_end = [&] {
       if (scenario_.faults.empty() && world_.client().is_blind()) return Tick{0};
@@ -287,6 +292,10 @@ class Phases : private AfterTheRead {
     for (std::uint64_t looks = 1; !is_over(); ++looks) {
       step_until(std::min(began + wait.quiet(), now() + between_looks_), may_end);
       recheck(looks);
+      if (looks % kLooksToShorten == 0 && !is_over() && shortens_wait(now() - began)) {
+        has_time_left_ = false;
+        return;
+      }
       if (!haste_.is_in_search || !goes_on() || !(wait.is_due(now() - began) || is_over())) continue;
       look(wait, began);
       const bool has_settled = wait.is_right_for(checks::Wait::kShortStretch);
@@ -298,6 +307,23 @@ class Phases : private AfterTheRead {
     }
     wait.report(waits);
     has_time_left_ = now() < began + wait.quiet() && !wait.repeats();
+  }
+
+  /// Whether the run may stop waiting, since earlier runs have waited in vain for all that is still wrong.
+  bool shortens_wait(Duration waited) {
+    const std::optional<scenario::ShortWait>& brief = scenario_.programs.short_wait;
+    if (!brief || waited < brief->length || !goes_on()) return false;
+    std::vector<checks::Ruling> open = world_.checks().judge_now().all;
+    std::erase_if(open, [](const checks::Ruling& each) { return !each.figure->may_mend; });
+    if (open.empty() || !std::ranges::all_of(open, [&](const checks::Ruling& each) {
+          return brief->stems.contains(checks::stem_of(each.finding));
+        }))
+      return false;
+    world_.found().measure(checks::kShortenedWait) = {};
+    world_.found()
+        .measure(checks::kShortenedWait)
+        .add(now() - std::max(std::min(calm_since_, wait_began_), world_.last_acted()));
+    return true;
   }
 
   /// A failure that shows only at the last look has had no time to mend. So it gets one more quiet time.

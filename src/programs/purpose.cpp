@@ -105,6 +105,8 @@ scenario::Scenario prepare(scenario::Scenario scenario, const RunRequest& reques
     programs.keeps_journal = false;
     programs.stop.reset();
     programs.traffic_limit.reset();
+    scenario.clients.traffic_limit.reset();
+    programs.is_checked = false;
   }
   if (row.relation == Relation::yardstick) {
     scenario.faults.clear();

@@ -1,5 +1,6 @@
 #include "programs/stepper.hpp"
 
+#include <numeric>
 #include <optional>
 #include <utility>
 
@@ -24,7 +25,7 @@ engine::Progress::Stage stage_of(history::Phase phase) {
 /// Call this after each step.
 void Stepper::watch() {
   world_.found().cut_short = has_spent_budget();
-  if (const std::optional<scenario::TrafficLimit>& limit = scenario_.programs.traffic_limit) end_at(*limit);
+  if (limit_) end_at(*limit_);
   if (std::optional<measure::Finding> flood = world_.transport().flood()) {
     note(flood->text + " at " + shown_time(now()), flood->flaw, flood->node, {measure::Symptom::crash});
     has_failed_ = true;
@@ -42,17 +43,45 @@ void Stepper::watch() {
   observer_.progress(progress);
 }
 
-/// The phases after the end have a load of their own, so the limit does not fit them.
+std::optional<scenario::TrafficLimit> Stepper::traffic_limit() const {
+  if (const std::optional<std::uint64_t>& most = scenario_.clients.traffic_limit)
+    return scenario::TrafficLimit{*most, kNever, most};
+  return scenario_.programs.traffic_limit;
+}
+
+std::uint64_t Stepper::sent_since_start() {
+  const std::vector<std::uint64_t>& by_node = world_.transport().sent_by();
+  return std::accumulate(by_node.begin(), by_node.end(), std::uint64_t{0});
+}
+
+void Stepper::idle_until(Tick end) {
+  sent_before_idle_ = sent_since_start();
+  step_until(end);
+  if (scenario_.programs.is_checked)
+    world_.found()
+        .measure(checks::kIdlePackets)
+        .add(static_cast<std::int64_t>(sent_since_start() - sent_before_idle_));
+}
+
+/// The start and the phases after the end have a load of their own, so the limit does not fit them.
 void Stepper::end_at(const scenario::TrafficLimit& limit) {
-  const std::uint64_t sent = world_.ledger().messages().sent;
-  if (!limit.is_exceeded(sent, now()) || world_.history().phase().phase >= history::Phase::end) return;
+  const history::PhaseChange& phase = world_.history().phase();
+  const bool is_idle = phase.phase == history::Phase::idle;
+  const std::uint64_t sent =
+      is_idle ? sent_since_start() - sent_before_idle_ : world_.ledger().messages().sent;
+  if (is_idle ? sent <= limit.while_idle.value_or(sent)
+              : !limit.is_exceeded(sent, now()) || phase.phase >= history::Phase::end)
+    return;
   world_.found().cut_short = true;
+  world_.found().measure(checks::kStormPackets).add(static_cast<std::int64_t>(sent));
   world_.found().add(
       checks::kWarning,
       {.text = "the nodes sent " + shown_count(sent, scenario_.programs.server ? "packet" : "message") +
-               " in " + shown_time(now()) + ", so Hearsay ended the run",
+               " in " +
+               (is_idle ? shown_time(now() - phase.at) + " before any write or fault" : shown_time(now())) +
+               ", so Hearsay ended the run",
        .flaw = checks::kTrafficStorm,
-       .at = now()});
+       .at = is_idle ? 0 : now()});
 }
 
 bool Stepper::has_what_it_wants(const checks::Rulings& rulings) const {

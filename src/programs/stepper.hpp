@@ -47,6 +47,9 @@ class Stepper {
                [&] { return timeout.is_over(now(), work) ? 0 : std::min(timeout.next(), may_end()); });
   }
 
+  /// Lets the cluster idle before time 0.
+  void idle_until(Tick end);
+
   /// Whether a run in haste has shown what it was made for.
   bool has_what_it_wants(const checks::Rulings& rulings) const;
 
@@ -65,8 +68,12 @@ class Stepper {
 
  private:
   void watch();
+  std::optional<scenario::TrafficLimit> traffic_limit() const;
+  std::uint64_t sent_since_start();
   void end_at(const scenario::TrafficLimit& limit);
 
+  std::optional<scenario::TrafficLimit> limit_ = traffic_limit();
+  std::uint64_t sent_before_idle_ = 0;
   std::chrono::steady_clock::time_point next_progress_;
   std::size_t findings_seen_ = 0;
 };

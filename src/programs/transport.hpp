@@ -77,6 +77,9 @@ class Transport : public history::Observer {
   /// if its nodes are not watched.
   virtual Tick last_arrival() const { return 0; }
 
+  /// How many packets or messages each node has sent since it first started.
+  virtual const std::vector<std::uint64_t>& sent_by() const = 0;
+
   /// The number of HTTP requests that nodes have sent each other since time 0.
   virtual std::uint64_t requests() const { return 0; }
 

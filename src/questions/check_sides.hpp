@@ -24,9 +24,16 @@ std::string time_of(const measure::Outcome& outcome);
 
 baseline::Block block_of(const Comparison& work, const measure::Outcome& outcome, const CheckTerms& terms);
 
-/// Judges the runs so far. `error` is one part of the command's error. The check may make `most` runs, unless
-/// `why_cut_short` has a reason.
+/// How a scenario stands in its suite.
+struct PlaceInSuite {
+  double error;             ///< It is one part of the command's error.
+  std::uint32_t most_runs;  ///< The check may make so many, unless `why_cut_short` has a reason.
+  std::string why_cut_short = {};
+  regression::PaidTraffic paid = {};
+};
+
+/// Judges the runs so far.
 report::Check judged_check(const Comparison& work, measure::Outcome outcome, const CheckTerms& terms,
-                           double error, std::uint32_t most, const std::string& why_cut_short);
+                           const PlaceInSuite& place);
 
 }  // namespace hearsay::questions

@@ -46,7 +46,7 @@ report::Check against_old(const CheckedRuns& runs, const baseline::Baseline& old
   Comparison work = runs.work();
   work.before = block->second;
   compare_keys(*work.before, terms, work);
-  check = judged_check(work, outcome, terms, error, outcome.runs, "");
+  check = judged_check(work, outcome, terms, {error, outcome.runs});
   check.gaps.clear();  // They advise an update.
   return check;
 }

@@ -63,7 +63,8 @@ void add_doubts(const Comparison& work, std::uint64_t least, std::uint32_t most,
 }  // namespace
 
 report::Check judged_check(const Comparison& work, measure::Outcome outcome, const CheckTerms& terms,
-                           double error, std::uint32_t most, const std::string& why_cut_short) {
+                           const PlaceInSuite& place) {
+  const auto& [error, most, why_cut_short, paid] = place;
   const bool is_cut_short = !why_cut_short.empty();
   report::Check check{.result = {work.scenario, std::move(outcome), {}, ""},
                       .against = work.against ? terms.against : terms.baseline,
@@ -77,10 +78,12 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
     check.reasons.push_back(outsiders + ", so these runs are not checked; keep other clients away");
     return check;
   }
-  check.changes =
-      regression::compare(before, {work.scenario, now, check.result.judgement},
-                          {error, work.before->keys, regression::asks_the_same(work.before->keys, work.keys),
-                           is_cut_short, work.unchanged_nodes});
+  // A few runs may lack a metric by chance.
+  const bool needs_all_metrics =
+      now.runs >= work.runs && regression::asks_the_same(work.before->keys, work.keys);
+  check.changes = regression::compare(
+      before, {work.scenario, now, check.result.judgement},
+      {error, work.before->keys, needs_all_metrics, is_cut_short, work.unchanged_nodes, paid});
   if (!work.against && std::ranges::any_of(check.changes, [&](const regression::Change& each) {
         return each.reason == regression::Reason::other_method ||
                (each.reason == regression::Reason::no_baseline_value &&
@@ -105,6 +108,7 @@ report::Check judged_check(const Comparison& work, measure::Outcome outcome, con
     check.verdict = Verdict::fail;
     return check;
   }
+  check.is_unfinished = is_cut_short;
   if (is_cut_short)
     check.reasons.push_back("no further runs, since " + why_cut_short);
   else

@@ -5,7 +5,9 @@
 #include <algorithm>
 
 #include "base/errors.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
+#include "programs/checks/signature.hpp"
 #include "questions/check_sides.hpp"
 #include "results/regression/alarms.hpp"
 #include "results/regression/amounts.hpp"
@@ -25,6 +27,13 @@ void need_same_time(const std::string& before, const std::string& now) {
       now, before, now == "real" ? ", or use a machine that has virtual time" : ""));
 }
 
+/// The runs of a baseline have waited in full for its findings, so the new runs must do so, too.
+bool may_have_stem(const regression::Samples& before, const std::string& stem) {
+  return !before.findings || std::ranges::any_of(*before.findings, [&](const auto& each) {
+    return each.first.starts_with(stem);
+  });
+}
+
 }  // namespace
 
 CheckedRuns::CheckedRuns(runner::Runner& runner, const std::vector<Comparison>& all, std::size_t index,
@@ -36,13 +45,20 @@ CheckedRuns::CheckedRuns(runner::Runner& runner, const std::vector<Comparison>& 
       plan_(plan),
       part_(index) {}
 
-bool CheckedRuns::begin(bool only_one) {
+bool CheckedRuns::begin() {
   if (work_.measure_older) {
     std::optional<baseline::Block> before = work_.measure_older();
     if (!before) return false;
     attach(*std::move(before), terms_, work_);
   }
-  return extend_to(only_one ? 1 : work_.runs);
+  return extend_to(work_.runs);
+}
+
+bool CheckedRuns::scout(std::uint32_t runs, const LastingFindings& lasting) {
+  borrowed_ = &lasting;
+  const bool is_done = extend_to(runs);
+  borrowed_ = nullptr;
+  return is_done;
 }
 
 bool CheckedRuns::extend_to(std::uint32_t runs) {
@@ -69,25 +85,56 @@ bool CheckedRuns::has_storm() const { return now_ && checks::storm_in(*now_) != 
 /// In virtual time, the older program runs first, and gives the traffic limit. In real time, the two take
 /// turns, so that changes in the machine's load affect both.
 void CheckedRuns::run_programs(std::uint32_t runs) {
-  if (!work_.older) return run_with_limit(runs);
+  if (!work_.older) return run_newer(runs);
   const Side older = {*work_.older, &older_};
   run_in_turns({older}, 1);
   if (!older_) return;
   if (older_->lag) return run_in_turns({older, {work_.scenario, &now_}}, runs);
   run_in_turns({older}, runs);
-  run_with_limit(runs);
+  run_newer(runs);
   if (!has_storm() || !work_.adds_runs || runs >= regression::kFirstRuns) return;
   run_in_turns({older}, regression::kFirstRuns);  // It may have such storms, too.
   if (runner_.interrupted()) return;
   now_.reset();
-  run_with_limit(runs);
+  run_newer(runs);
 }
 
-void CheckedRuns::run_with_limit(std::uint32_t runs) {
+/// Two runs with the full wait come first, so that the others need not wait for the same findings. Scouting
+/// runs may have borrowed that proof, so a scenario that goes on still needs its own.
+void CheckedRuns::run_newer(std::uint32_t runs) {
+  if (borrowed_ != nullptr) return run_with_limits(runs, *borrowed_);
+  const std::uint32_t made = now_ ? now_->runs : 0;
+  const auto is_shortened = [](const measure::Tallies& run) { return run.contains(checks::kShortenedWait); };
+  const bool needs_proof =
+      made == 0 ||
+      (lasting_.empty() && std::ranges::any_of(now_.value().programs.value().figures, is_shortened));
+  if (needs_proof && work_.before && work_.scenario.programs.server)
+    run_with_limits(std::min(runs, made + 2), {});
+  if (!has_storm()) run_with_limits(runs, lasting_);
+}
+
+void CheckedRuns::run_with_limits(std::uint32_t runs, const LastingFindings& lasting) {
   Side newer = {work_.scenario, &now_};
-  if (work_.before && regression::has_same_load(work_.before->keys, work_.keys))
-    newer.scenario.programs.traffic_limit = regression::traffic_limit(work_.before->figures, work_.scenario);
+  if (work_.before && regression::has_same_load(work_.before->keys, work_.keys)) {
+    const regression::Samples& before = work_.before->figures;
+    newer.scenario.programs.traffic_limit = regression::traffic_limit(before, work_.scenario);
+    LastingFindings news = lasting;
+    std::erase_if(news, [&](const std::string& stem) { return may_have_stem(before, stem); });
+    if (!news.empty()) newer.scenario.programs.short_wait = {std::move(news), regression::short_wait(before)};
+  }
   run_in_turns({newer}, runs);
+  note_lasting_findings();
+}
+
+void CheckedRuns::note_lasting_findings() {
+  if (!now_ || !work_.before || now_->lag) return;
+  const measure::Programs& found = now_->programs.value();
+  for (const measure::Finding& finding : found.findings)
+    if (const checks::Figure* const figure = checks::figure_named(finding.figure);
+        figure != nullptr && figure->may_mend && !finding.former_signature &&
+        !found.figures.at(finding.run).contains(checks::kShortenedWait) &&
+        !may_have_stem(work_.before->figures, checks::stem_of(finding)))
+      lasting_.insert(checks::stem_of(finding));
 }
 
 void CheckedRuns::run_in_turns(const std::vector<Side>& sides, std::uint32_t runs) {
@@ -146,6 +193,10 @@ std::uint32_t CheckedRuns::next_look(const report::Check& check, std::size_t sce
   const auto seeds = static_cast<std::uint32_t>(work_.before.value().figures.runs());
   const std::uint32_t next = std::min({2 * made, most_runs(scenarios), made < seeds ? seeds : 2 * made});
   return is_open && next > made ? next : 0;
+}
+
+std::uint32_t scouting_runs(const Comparison& work) {
+  return std::min(work.runs, std::max(work.runs / 8, 2U));
 }
 
 void expect_first_runs(const std::vector<Comparison>& all, runner::WorkPlan& plan) {

@@ -1,10 +1,15 @@
 #pragma once
 
 #include <optional>
+#include <set>
+#include <string>
 
 #include "questions/check.hpp"
 
 namespace hearsay::questions {
+
+/// The stems of the signatures that have outlasted a full wait, and are new to their baseline.
+using LastingFindings = std::set<std::string>;
 
 /// The runs of one scenario, and those of the older program if there is no baseline. Each function that runs
 /// returns false if it is interrupted. The whole runs so far stay.
@@ -14,8 +19,11 @@ class CheckedRuns {
   CheckedRuns(runner::Runner& runner, const std::vector<Comparison>& all, std::size_t index,
               const CheckTerms& terms, runner::WorkPlan& plan);
 
-  /// Makes the first runs, or only one of them.
-  bool begin(bool only_one = false);
+  /// Makes the first runs.
+  bool begin();
+
+  /// Makes only a few of them. These do not wait in full for what `lasting` has.
+  bool scout(std::uint32_t runs, const LastingFindings& lasting);
 
   /// No run follows a traffic storm.
   bool extend_to(std::uint32_t runs);
@@ -34,6 +42,7 @@ class CheckedRuns {
   /// Whether a program sends several times as much as before, which makes its runs as much slower.
   bool has_become_costly() const;
 
+  const LastingFindings& lasting() const { return lasting_; }
   const measure::Outcome& outcome() const { return now_.value(); }
   Duration spent() const { return spent_; }
 
@@ -45,7 +54,9 @@ class CheckedRuns {
 
   void run_programs(std::uint32_t runs);
   void run_in_turns(const std::vector<Side>& sides, std::uint32_t runs);
-  void run_with_limit(std::uint32_t runs);
+  void run_newer(std::uint32_t runs);
+  void run_with_limits(std::uint32_t runs, const LastingFindings& lasting);
+  void note_lasting_findings();
 
   runner::Runner& runner_;
   Comparison work_;
@@ -56,7 +67,12 @@ class CheckedRuns {
   std::optional<measure::Outcome> now_;
   std::optional<measure::Outcome> older_;
   Duration spent_ = 0;
+  LastingFindings lasting_;                    // Runs of this scenario have shown them.
+  const LastingFindings* borrowed_ = nullptr;  // It stands in for those while it scouts.
 };
+
+/// So many runs of a program show whether it looks worse.
+std::uint32_t scouting_runs(const Comparison& work);
 
 /// Gives the part of each scenario its first runs.
 void expect_first_runs(const std::vector<Comparison>& all, runner::WorkPlan& plan);

@@ -56,10 +56,11 @@ struct Figure {
   std::string_view per = {};       ///< the figure that has the time in which a count was taken
   Duration (*precision)(const Scenario& scenario) = nullptr;  ///< by how much a time may be too long
 
-  std::string_view word = {};   ///< an expectation that says alone that it is 0: "converged"
-  bool is_traffic = false;      ///< more of it is not worse if that brings a gain
-  bool grows_with_run = false;  ///< A count of traffic whose time `per` depends on the program.
-  int rank = 0;                 ///< a narrow table leaves out the highest rank first; 0: never
+  std::string_view word = {};            ///< an expectation that says alone that it is 0: "converged"
+  bool is_traffic = false;               ///< more of it is not worse if that brings a gain
+  bool grows_with_run = false;           ///< A count of traffic whose time `per` depends on the program.
+  std::string_view counted = "packets";  ///< What a figure of traffic counts: also "bytes" or "connections".
+  int rank = 0;                          ///< a narrow table leaves out the highest rank first; 0: never
 
   /// A comparison excuses growth that has this cause. The tally `net` has the figure without it.
   enum class Cause : std::uint8_t { none, timer_phase, short_pause } harmless = Cause::none;

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -52,11 +53,11 @@ enum class Transport : std::uint8_t {
 inline constexpr std::string_view kWorkloadOfServers = "versions";
 inline constexpr std::string_view kWorkloadOfMaps = "map";
 
-/// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
 /// A run ends when its nodes have sent more. A longer run may send more, in proportion.
 struct TrafficLimit {
   std::uint64_t messages = 0;
   Duration within = kSecond;
+  std::optional<std::uint64_t> while_idle = {};  ///< The limit for the wait before time 0.
 
   bool is_exceeded(std::uint64_t sent, Tick now) const {
     return sent > messages && static_cast<double>(sent) / static_cast<double>(messages) >
@@ -64,6 +65,13 @@ struct TrafficLimit {
   }
 };
 
+/// An earlier run has waited in vain for these findings to mend. A run that has only those ends sooner.
+struct ShortWait {
+  std::set<std::string> stems;  ///< They are the stems of signatures.
+  Duration length = 0;
+};
+
+/// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
 struct Programs {
   std::string command = {};  ///< for a shell
   std::string folder = {};   ///< where it starts; may have placeholders; empty: where Hearsay was started
@@ -100,7 +108,11 @@ struct Programs {
   std::optional<Subnet> subnet = {};
   std::map<std::string, Selector> names = {};  ///< each stands for fixed nodes; in small letters
 
-  std::optional<TrafficLimit> traffic_limit = {};  ///< Only commands set it.
+  std::optional<TrafficLimit> traffic_limit = {};
+
+  // Only `check` sets these.
+  std::optional<ShortWait> short_wait = {};
+  bool is_checked = false;  ///< The run also measures what explains a regression.
 
   // Commands set these for one run. No file does, and they change no verdict.
   std::optional<Stop> stop = {};
@@ -137,6 +149,7 @@ struct Clients {
   std::optional<Duration> precision = {};    ///< the least time between two such reads of a node
   std::string deltas = {};                   ///< "small" or "distinct"; empty: distinct only in a timed run
   std::optional<std::uint64_t> budget = {};  ///< steps of work after which a run is cut short
+  std::optional<std::uint64_t> traffic_limit = {};  ///< It is the same for packets or messages.
   bool last_writes = false;            ///< Clients write after the faults even in a run without versions.
   std::optional<Duration> watch = {};  ///< A run of servers lasts at least so long after its load.
 };

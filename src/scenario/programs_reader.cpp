@@ -173,6 +173,7 @@ Clients read_clients(Fields fields, const Scenario& scenario, Fields& top, const
   fields.read(keys.precision, clients.precision);
   fields.read(keys.deltas, clients.deltas);
   fields.read(keys.budget, clients.budget);
+  fields.read(keys.traffic_limit, clients.traffic_limit);
   fields.finish();
   if (top.find("nodes") == nullptr) top.refuse(*table, "needs [nodes]: only programs have clients");
   for (const std::string_view key : {"count", "reads", "deltas"})

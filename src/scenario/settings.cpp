@@ -82,8 +82,17 @@ Table& added_loss(Table& tree, const Location& where) {
   return std::get<Table>(faults.back().value);
 }
 
+/// Adds an empty entry to [[expect]].
+Table& added_expectation(Table& tree, const Location& where) {
+  if (tree.find("expect") == nullptr) tree.put({"expect", where, {where, Array{}}});
+  auto* const all = std::get_if<Array>(&tree.find("expect")->node.value);
+  if (all == nullptr) throw Misplaced{"\"expect\" is not a list of tables"};
+  return std::get<Table>(all->emplace_back(Node{where, Table{}}).value);
+}
+
 Table& place_of(Table& tree, const std::vector<std::string_view>& path, const Location& where) {
   if (path.size() == 1) return tree;
+  if (path == std::vector<std::string_view>{"expect", "that"}) return added_expectation(tree, where);
   if (adds_loss(tree, path)) return added_loss(tree, where);
   if (path.size() == 3 && path[0] == "fault") return fault_named(tree, path[1]);
   if (path.size() == 2 && path[0] != "fault") return section(tree, path[0], where);

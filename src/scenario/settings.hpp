@@ -15,7 +15,7 @@ namespace hearsay::scenario {
 /// Applies each "KEY=VALUE", where KEY is `seed`, `gossip.fanout` or `fault.NAME.probability`; reports a
 /// setting that has no place in the tree. Errors place it at the file `--set KEY=VALUE`.
 /// `fault.loss.probability` has a place in every tree: if no fault is called loss, it adds a fault that drops
-/// messages from start to end.
+/// messages from start to end. `expect.that` adds an expectation.
 void apply(const std::vector<std::string>& settings, Table& tree, std::vector<Problem>& problems);
 
 /// Returns what TOML would make of a value that keeps its spelling: "1.1" for nodes.values.v=1.10. It returns

@@ -65,7 +65,15 @@ Step& Step::set(std::string_view parameter, scenario::Value value) {
   return *this;
 }
 
-scenario::Table Step::table(Tick opens) const { return scenario::table_of(*this, declaration->known, opens); }
+scenario::Table Step::table(Tick opens) const {
+  scenario::Table table = scenario::table_of(*this, declaration->known, opens);
+  if (longer_by > 0)
+    table.put({"for",
+               {},
+               scenario::node_of(format_duration(window.length) + ".." +
+                                 format_duration(window.length + longer_by))});
+  return table;
+}
 
 Step step_of(std::string name, std::string_view kind, std::string_view lines, Duration at,
              std::optional<Duration> length, const scenario::Programs& program) {

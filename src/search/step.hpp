@@ -17,6 +17,8 @@ struct Step : scenario::Fault {
   const faults::Drawing* drawing =
       nullptr;  ///< the way in which a search draws such a step; null: it draws none
 
+  Duration longer_by = 0;  ///< Each run draws a length that is up to so much longer.
+
   /// A fault of a scenario. Its drawing is the one that its name begins with, or else the first of its kind.
   static Step of(scenario::Fault fault);
 

@@ -56,6 +56,14 @@ TEST_F(BeliefsOfThree, ANodeReturnsAlsoAtAPeerThatMarkedItDeadBeforeItDied) {
   EXPECT_EQ(found_.count_of(kMistaken), 0U);
 }
 
+TEST_F(BeliefsOfThree, APollJustAfterTheDeathShowsNoReturn) {
+  beliefs_.set_poll_period(5 * kSecond);
+  believes(0, 2, false, 5);
+  beliefs_.went_down(2, 11 * kSecond);
+  believes(0, 2, true, 15);
+  EXPECT_EQ(figure(kReturns).sum, 0);
+}
+
 TEST_F(BeliefsOfThree, LateNewsOfAnUnknownLifeIsNoReturn) {
   beliefs_.lacks_new_life(0, 2, 10 * kSecond);
   beliefs_.went_down(2, 11 * kSecond);

@@ -93,7 +93,7 @@ bool may_explain(Harm harm, Bug bug, bool is_same_node, Duration after) {
   if (harm == Harm::clock || (after < 0 && bug != Bug::lack)) return false;
   if (harm == Harm::damage) return !is_end;
   if (!is_same_node || bug == Bug::forbidden_line) return false;
-  if (harm == Harm::power) return !is_end || after < 10 * kSecond;
+  if (harm == Harm::power) return is_end && after < 10 * kSecond;  // Peers have what the node lacks.
   return bug != Bug::segfault;
 }
 
@@ -142,16 +142,16 @@ TEST(Excuses, ANodeMayWaitForAQuorumOnlyIfHalfOfTheNodesHaveMoved) {
 TEST(Excuses, TheResultNamesTheFindingAndItsExcuse) {
   Harmed run(Harm::power, 2, 5 * kSecond);
   run.harm();
-  run.show(Bug::lack, 2, 0);
+  run.show(Bug::exit, 2, 6 * kSecond);
   const measure::Finding finding = run.end().findings_of(kUnsynced).at(0);
-  EXPECT_THAT(finding.text, HasSubstr("node 2 lost power at 5s, and with it a file. Node 2 lacks version 1"));
-  EXPECT_EQ(finding.excused.value().figure, "missing");
+  EXPECT_THAT(finding.text, HasSubstr("node 2 lost power at 5s, and with it a file. Node 2 "));
+  EXPECT_EQ(finding.excused.value().figure, "crashes");
   EXPECT_THAT(finding.excused.value().faults, ElementsAre("harm"));
   EXPECT_EQ(run.run().second_runs, 1);
 }
 
 TEST(Excuses, WhatAlsoShowsWithoutTheFaultIsNotExcused) {
-  Harmed run(Harm::power, 2, 5 * kSecond);
+  Harmed run(Harm::move, 2, 5 * kSecond);
   run.harm();
   run.show(Bug::lack, 2, 0);
   EXPECT_EQ(run.end({{.figure = "gone"}}).count_of(kMissing), 1U);

@@ -100,8 +100,14 @@ TEST_F(Repairs, APowerLossExcusesTheOnlyCopy) {
   EXPECT_EQ(found.count_of(kUnsynced), 1U);
 }
 
-TEST_F(Repairs, NobodyCanRepairANodeThatItsLostDataKeepsOutside) {
-  EXPECT_THAT(mistakes_in(after_power_loss(with_members(), 0, {0}, false)), IsEmpty());
+TEST_F(Repairs, ANodeThatIsAlsoShunnedGetsNoMilderVerdict) {
+  EXPECT_EQ(after_power_loss(with_members(), 0, {0}, false).count_of(kMissing), 1U);
+}
+
+TEST_F(Repairs, AKnownLossBringsNoExcuseBack) {
+  scenario::Scenario scenario = with_members();
+  scenario.search.known["lost-version: a restart takes it, after a fault"] = "";
+  EXPECT_EQ(after_power_loss(scenario, 0, {0}).count_of(kMissing), 1U);
 }
 
 TEST_F(Repairs, AProgramThatPromisesNoDeliveryKeepsItsWarning) {
@@ -183,6 +189,17 @@ TEST_F(Registry, PeersMustServeTheNewValue) {
 
 TEST_F(Registry, AnOwnerThatStaysUpMustKeepItsKey) {
   EXPECT_THAT(findings_if({}, {}), ElementsAre("write-lost"));
+}
+
+TEST_F(Registry, AnOwnerMustNotIgnoreAWriteThatFollowsAtOnce) {
+  const Slot second = run_.write(5 * kSecond, 2, 1);
+  run_.write(5 * kSecond + 1, 2, 1, true);
+  EXPECT_THAT(findings_if({second}, {second}), ElementsAre("key-comes-back"));
+}
+
+TEST_F(Registry, AWriteWithoutAnAnswerMayWinOrNot) {
+  run_.write(5 * kSecond, 2, 1, true, history::Operation::Result::unknown);
+  EXPECT_THAT(findings_if({0}, {0}), IsEmpty());
 }
 
 TEST_F(Registry, TheKeyOfAnEarlierLifeIsOneFailure) {

@@ -63,7 +63,7 @@ TEST_F(Repair, AFloodThatSpendsTheBudgetFails_AndNamesTheSplit) {
                    "extends = '" HEARSAY_SOURCE_DIR
                    "/tests/support/released/unnoticed.toml'\n"
                    "fault = [{ kind = 'partition', between = [0, '*'], at = '1s', for = '12s' }]\n"
-                   "network.latency = '1ms'\n",
+                   "network.latency = '20ms'\n",
                    {"--set=nodes.values.mode=" + mode, "--set=clients.budget=" + budget});
   };
   const Ended flooded = run_with("quarrels", "15000");

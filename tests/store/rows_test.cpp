@@ -100,8 +100,8 @@ auto parts(const std::optional<measure::Served>& served) {
 
 auto parts(const std::optional<measure::Programs>& programs) {
   const auto& [findings, figures, unanswered, busy, repeats, lacking, cut_short, work, service_messages,
-               precision, maelstrom, unjudged, inapplicable, redefined, traffic, builds, phrases, stack,
-               filter_error, healed, has_fallen, effort, waits, upheld, refuted, concluded, sometimes,
+               precision, maelstrom, unjudged, inapplicable, worst_cases, redefined, traffic, builds, phrases,
+               stack, filter_error, healed, has_fallen, effort, waits, upheld, refuted, concluded, sometimes,
                journal, bounds] = programs.value_or(measure::Programs{});
   static_cast<void>(std::tie(unjudged, traffic, sometimes, journal));
   const auto& [operations, answered, messages, stable, stale, lost, median, p95, p99, max] = maelstrom;
@@ -145,7 +145,9 @@ TEST_F(Rows, AreReadAsTheyWereWritten) {
 
 // Otherwise this build could not read a store that another build has filled.
 TEST_F(Rows, HaveTheChecksumThatTheyEverHad) {
-  Store(path(), three_rows()).keep(0, all_kinds());
+  Measured measured = all_kinds();
+  measured.origin.method = measure::Method::fifth;
+  Store(path(), three_rows()).keep(0, measured);
   EXPECT_EQ(Database(path(), Database::Access::write).text("SELECT checksum FROM results"),
             "1049283960a588f9cc9a8ccb30bca6ae");
 }

@@ -119,7 +119,7 @@ TEST(Condition, ErrorsPointAtTheCharacterAndSayWhatIsAllowed) {
        R"("violations", "objections", "traffic", "restless", "leaks", "bloat", "duplicates", "stalled", )"
        R"("broken", "breaches", "bystanders", "reports", "orphans", "late_actions", "slow_actions", )"
        R"("packets", "bytes", "connections", "panics", "undelivered", "islands", "data_recovery", )"
-       R"("slow_data", "forgotten", "late_invariants", "slow_invariants", "lapses", "packets_after", )"
+       R"("slow_data", "not_refilled", "forgotten", "late_invariants", "slow_invariants", "lapses", "packets_after", )"
        R"("bytes_after", "packets_since_fault", "bytes_since_fault", "startup" or "waived")"},
       {"recovery <= 5", "x.toml:31:21: " + durations + " after \"recovery <=\""},
       {"recovery.max <= 5s", "x.toml:31:17: " + signs + " after \"recovery\""},

@@ -93,6 +93,7 @@ std::vector<Comparison> work_of(const std::vector<std::string>& paths, const Ove
         simulated ? kRunsOfACheck : scenario.run.first_runs.value_or(regression::kFirstRuns);
     all.push_back({std::move(scenario), std::move(keys), options.repeat.value_or(runs)});
     all.back().adds_runs = !options.repeat && !all.back().scenario.programs.command.empty();
+    all.back().scenario.programs.is_checked = true;
     all.back().set = questions::watch_traffic(all.back().scenario);
   }
   if (!problems.empty()) throw InputError(std::move(problems));

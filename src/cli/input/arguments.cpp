@@ -93,7 +93,8 @@ void Overrides::add_to(CLI::App& command) {
   command.add_option("--seed", seed, "The seed, instead of the scenario's own")
       ->check(CLI::Range(std::int64_t{0}, std::numeric_limits<std::int64_t>::max()));
   add_repeatable(command, "--set", set,
-                 "Set a key of the scenario: gossip.fanout=4, 'fault.bad wifi.probability=0.5'")
+                 "Set a key of the scenario: gossip.fanout=4, 'fault.bad wifi.probability=0.5'. "
+                 "'expect.that=lost == 0' adds an expectation")
       ->type_name("KEY=VALUE");
 }
 

@@ -61,6 +61,29 @@ std::string command_to_add(const Comparison& work, CheckOptions options) {
   return command_of(options) + " --update";
 }
 
+/// Keeps the scenarios that are undecided, and those whose gain may pay for their traffic. Alone, a scenario
+/// would lose the folder that tells it from its namesakes.
+CheckOptions only_undecided(CheckOptions options, const report::Checks& checks) {
+  const auto has_open_traffic = [](const report::Check& check) {
+    return std::ranges::any_of(check.changes, [](const regression::Change& each) {
+      return each.is_any_traffic() && each.wants_more_runs();
+    });
+  };
+  const bool needs_gains = std::ranges::any_of(checks.all, has_open_traffic);
+  std::vector<std::string> files;
+  for (const report::Check& check : checks.all) {
+    const scenario::Scenario& scenario = check.result.scenario;
+    const bool pays = std::ranges::any_of(check.changes, [](const auto& each) { return each.pays_for > 0; });
+    if (check.verdict == verdict::Verdict::pass && !(needs_gains && pays)) continue;
+    if (options.is_recursive && scenario.name.find('/') != std::string::npos) return options;
+    if (std::ranges::count(files, scenario.file) == 0) files.push_back(scenario.file);
+  }
+  if (files.size() == checks.all.size()) return options;
+  options.paths = std::move(files);
+  options.is_recursive = false;
+  return options;
+}
+
 }  // namespace
 
 std::string command_of(const CheckOptions& options, std::uint64_t runs) {
@@ -105,18 +128,19 @@ std::vector<report::NextStep> next_steps(const std::vector<Comparison>& all, con
   }
   std::vector<report::NextStep> steps;
   if (conclusion.verdict != verdict::Verdict::pass) steps.push_back({"Reproduce", command_of(options)});
+  const CheckOptions undecided = only_undecided(options, checks);
   if (advised > 0 && conclusion.verdict != verdict::Verdict::fail)
     steps.push_back(
         needs_baseline
             ? report::NextStep{"Decide",
                                command_of(
-                                   as_in_baseline(
-                                       options, *std::ranges::find(all, false, &Comparison::lacks_baseline)),
+                                   as_in_baseline(undecided, *std::ranges::find(all, false,
+                                                                                &Comparison::lacks_baseline)),
                                    advised) +
                                    " --update",
                                "Run it with the code and the settings from before the change. Then check "
                                "again without --repeat."}
-            : report::NextStep{"Decide", command_of(options, advised)});
+            : report::NextStep{"Decide", command_of(undecided, advised)});
   if (looks_worse && options.against.empty())
     steps.push_back({"Accept", command_of(options, to_accept) + " --update", remark_on_accepting(checks)});
   else if (has_improved && options.against.empty())

@@ -36,8 +36,8 @@ int add_to_report(const Comparison& work, questions::Checked checked, const Chec
     checked.check->result.command = command;
     checked.check->show = command_to_show(work, options);
     if (const measure::Outcome& outcome = checked.check->result.outcome; checks::storm_in(outcome) != nullptr)
-      checked.check->show +=
-          fmt::format(" --set clients.budget={}", outcome.programs.value().work);  // It must end, too.
+      checked.check->show +=  // It must end, too.
+          fmt::format(" --set clients.traffic_limit={}", checks::size_of_storm(outcome.programs.value()) - 1);
     checks.all.push_back(*std::move(checked.check));
     return kPass;
   }

@@ -43,7 +43,8 @@ class TrafficAfterLoad final : public Check {
   TrafficCount count_;
 };
 
-Figure figure_after_load(std::string_view name, std::string_view meaning, std::string_view label) {
+Figure figure_after_load(std::string_view name, std::string_view meaning, std::string_view label,
+                         std::string_view counted) {
   return {.name = name,
           .meaning = meaning,
           .plain = label,
@@ -52,6 +53,7 @@ Figure figure_after_load(std::string_view name, std::string_view meaning, std::s
           .label = label,
           .none = R"(the run ended sooner; set watch = "30s" in [clients])",
           .is_traffic = true,
+          .counted = counted,
           .rank = 9};
 }
 
@@ -62,9 +64,9 @@ Kind after_load() {
       .name = "after_load",
       .figures = {figure_after_load(kPacketsAfterLoad,
                                     "the packets that servers send in the first 30 s of the recovery period",
-                                    "packets after load"),
+                                    "packets after load", "packets"),
                   figure_after_load(kBytesAfterLoad, "the bytes of these packets, without headers",
-                                    "bytes after load")},
+                                    "bytes after load", "bytes")},
       .applies = scenario::never_rests,
       .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
       .make = make<TrafficAfterLoad>};

@@ -144,9 +144,11 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
   const bool lacked_new_life = std::exchange(between.lacks_new_life, false);
   if (!has_begun_ || (are_partial_ && !is_alive && nodes_[about].runs)) return;
   if (is_alive) {
-    if (const bool is_early = between.declared < nodes_[about].left; !are_partial_ && !nodes_[about].runs &&
-                                                                     between.declared != kNever &&
-                                                                     !(is_early && lacked_new_life)) {
+    // A peer that had marked a live node as dead may learn only just after its death that it was alive.
+    constexpr Duration kToSpread = 2 * kSecond;
+    const bool is_late_news = lacked_new_life || now - poll_period_ - kToSpread <= nodes_[about].killed;
+    if (const bool is_early = between.declared < nodes_[about].left;
+        !are_partial_ && !nodes_[about].runs && between.declared != kNever && !(is_early && is_late_news)) {
       between.returns.push_back(now);
       between.was_early |= is_early;
       has_early_return_ |= is_early;

@@ -48,6 +48,9 @@ class Beliefs {
 
   std::int64_t false_deaths() const { return false_deaths_; }
 
+  /// Hearsay sees a belief up to so long after it has changed.
+  void set_poll_period(Duration period) { poll_period_ = period; }
+
   /// Time 0 has come. What nodes believed before does not count.
   void begin() { has_begun_ = has_changed_ = true; }
 
@@ -191,6 +194,7 @@ class Beliefs {
   std::vector<Pair> pairs_;
   bool sees_only_news_;
   bool are_partial_;
+  Duration poll_period_ = 0;
   std::vector<bool> is_apart_;  // from the largest part that partial views connect
   std::vector<bool> is_silent_;
   std::map<NodeId, Tick> ended_;  // when each last ended by itself

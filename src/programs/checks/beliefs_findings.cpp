@@ -211,9 +211,9 @@ void Beliefs::add_cases(const Waits& waits, const history::Outages& outages, mea
     if (wait->until == wait->from)
       add_case(kDetection, *wait, kill + ", and all had seen that by then");
     else if (wait->node == kInitiator)
-      add_case(
-          kDetection, *wait,
-          fmt::format("{}. It restarted at {}, before all had seen that", kill, shown_time(wait->until)));
+      add_case(kDetection, *wait,
+               fmt::format("{}. It restarted at {}, before all had noticed its death", kill,
+                           shown_time(wait->until)));
     else if (wait->until == kNever)
       add_case(kDetection, *wait, fmt::format("{}, and node {} never saw that", kill, wait->node));
     else

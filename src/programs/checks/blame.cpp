@@ -232,4 +232,22 @@ std::string Blame::losses_of(Slot slot, NodeId node, std::set<Fate>& blamed) con
   return "";
 }
 
+std::string arrival_in_words(const history::History& history, Slot slot, NodeId node, Tick at) {
+  const Holdings::Write& write = history.holdings().write(slot);
+  std::string text = fmt::format(
+      "node {} took version {} at {}, and node {} {}", write.node, slot + 1, shown_time(write.asked), node,
+      at == kNever                                     ? "never showed it"
+      : at > history.holdings().trail(slot, node).seen ? "showed it again only at " + shown_time(at)
+                                                       : "showed it only at " + shown_time(at));
+  const Outages& outages = history.outages();
+  std::set<Fate> named;
+  if (const Outages::Absence* absence = outages.absence(node, write.asked, true);
+      absence != nullptr && absence->from < at)
+    return text + ". " + capitalized(outages.text_of(*absence, fmt::format("node {}", node), named));
+  for (const auto& [end, way] : {std::pair(node, Outages::Way::to), {write.node, Outages::Way::from}})
+    if (const std::string losses = outages.losses(end, way, write.asked, named, at); !losses.empty())
+      return text + ". " + losses;
+  return text;
+}
+
 }  // namespace hearsay::checks

@@ -56,4 +56,7 @@ class Blame {
   bool can_have_owners_;
 };
 
+/// Tells when a node showed a version, and which fault had hit that node. With kNever, it never did.
+std::string arrival_in_words(const history::History& history, Slot slot, NodeId node, Tick at);
+
 }  // namespace hearsay::checks

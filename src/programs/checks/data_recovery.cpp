@@ -9,6 +9,7 @@
 #include <set>
 
 #include "base/shown.hpp"
+#include "programs/checks/blame.hpp"
 #include "programs/checks/check.hpp"
 #include "programs/checks/flaws.hpp"
 
@@ -46,13 +47,16 @@ class DataRecovery final : public Check {
     measure_refills(found);
     if (holdings_.acknowledged() == 0 || holdings_.write(0).asked >= calm_since())
       return found.cannot_judge(kDataRecovery, "no node acknowledged a write before the faults ended");
-    const bool stays_wrong = std::ranges::any_of(found.findings, [](const measure::Finding& each) {
+    const auto wrong = std::ranges::find_if(found.findings, [](const measure::Finding& each) {
       return each.figure == kGone || each.figure == kMissing || each.figure == kOrphans ||
              each.figure == kDiverged || each.figure == kUndone;
     });
+    const bool stays_wrong = wrong != found.findings.end();
     if (std::ranges::any_of(found.findings, [this](const auto& each) { return is_lasting_relapse(each); }))
       found.cannot_judge(kSlowData, "some data is still wrong at the end");
     found.measure(kDataRecovery).add(stays_wrong ? kNever : longest_recovery());
+    if (const std::string text = stays_wrong ? wrong->text : last_repair_in_words(); !text.empty())
+      found.worst_cases.push_back({std::string(kDataRecovery), text});
   }
 
   bool is_in_doubt() const override { return gone_ && !calm_; }
@@ -70,6 +74,12 @@ class DataRecovery final : public Check {
   }
 
  private:
+  struct Repair {
+    Tick at = 0;
+    Slot slot = 0;
+    NodeId node = 0;
+  };
+
   static measure::Finding finding_of(const history::Arrivals::Delay& delay, Duration spread) {
     return {
         .text = fmt::format("new writes arrive slowly: node {} acknowledged them from {}, while no fault "
@@ -90,13 +100,23 @@ class DataRecovery final : public Check {
       const history::Holdings::Holder& holder = holdings_.holder(node);
       if (holder.killed == kNever) continue;
       const Tick started = history_.lives().of(node).started;
-      bool lacks_any = false;
+      std::vector<Slot> lacking;
       for (Slot slot = 0; slot < holdings_.versions() && holdings_.write(slot).asked < started; ++slot) {
-        lacks_any |= !holdings_.is_shown_since_kill(slot, node) && !debts.sources_of(slot).empty();
+        if (!holdings_.is_shown_since_kill(slot, node) && !debts.sources_of(slot).empty())
+          lacking.push_back(slot);
         if (const auto& trail = holdings_.trail(slot, node); !holder.shows_all && trail.changed > trail.seen)
           found.redefined.emplace(kDataRecovery);
       }
-      found.measure(kNotRefilled).add(lacks_any ? 1 : 0);
+      found.measure(kNotRefilled).add(lacking.empty() ? 0 : 1);
+      if (!lacking.empty())
+        found.worst_cases.push_back(
+            {std::string(kNotRefilled),
+             fmt::format(
+                 "node {} restarted at {}, and at {} it has not shown {} again, such as version {}, which "
+                 "node {} has",
+                 node, shown_time(started), shown_time(history_.phase().at),
+                 shown_count(lacking.size(), "older write"), lacking.front() + 1,
+                 debts.sources_of(lacking.front()).front())});
     }
   }
 
@@ -114,19 +134,33 @@ class DataRecovery final : public Check {
   Tick calm_since() const { return history_.disturbances().calm_since(); }
 
   /// Returns when a node last got a version from before the end of the faults, or dropped an orphan.
-  Tick last_repair() const {
-    Tick last = 0;
+  Repair last_repair() const {
+    Repair last;
     for (const NodeId node : history_.witnesses())
       for (Slot slot = 0; slot < holdings_.versions() && holdings_.write(slot).asked < calm_since(); ++slot)
         if (const history::Holdings::Trail& trail = holdings_.trail(slot, node);
-            trail.held || history_.debts().is_orphan(slot))
-          last = std::max(last, trail.changed);
+            trail.changed > last.at && (trail.held || history_.debts().is_orphan(slot)))
+          last = {trail.changed, slot, node};
     return last;
   }
 
   Duration longest_recovery() const {
     if (calm_since() == kNever) return longest_;
-    return std::max(longest_, (scenario::is_map(scenario_) ? keys_agreed_ : last_repair()) - calm_since());
+    return std::max(longest_, (scenario::is_map(scenario_) ? keys_agreed_ : last_repair().at) - calm_since());
+  }
+
+  /// It is empty if nothing needed a repair after the last faults.
+  std::string last_repair_in_words() const {
+    const std::string ended = ". The faults ended at " + shown_time(calm_since());
+    if (scenario::is_map(scenario_))
+      return keys_agreed_ <= calm_since() ? ""
+                                          : fmt::format("nodes differed in key {} until {}{}", last_key_,
+                                                        shown_time(keys_agreed_), ended);
+    const auto [at, slot, node] = last_repair();
+    if (at <= calm_since()) return "";
+    if (holdings_.trail(slot, node).held) return arrival_in_words(history_, slot, node, at) + ended;
+    return fmt::format("node {} served version {} until {}, though its owner had gone down{}", node, slot + 1,
+                       shown_time(at), ended);
   }
 
   /// A key is wrong if nodes differ in it before its first write after the faults, or since an older value
@@ -146,7 +180,10 @@ class DataRecovery final : public Check {
           has_late_value |= !is_new(value) && holdings_.trail(value, node).changed == now;
       }
       if (!are_equal && (has_late_value || !is_new(key.writes.back()))) wrong_keys_.insert(name);
-      if ((are_equal || are_new) && wrong_keys_.erase(name) > 0) keys_agreed_ = now;
+      if ((are_equal || are_new) && wrong_keys_.erase(name) > 0) {
+        keys_agreed_ = now;
+        last_key_ = name;
+      }
     }
   }
 
@@ -231,6 +268,7 @@ class DataRecovery final : public Check {
   Duration longest_ = 0;  // An earlier round has needed so long.
   std::set<std::uint32_t> wrong_keys_;
   Tick keys_agreed_ = 0;
+  std::uint32_t last_key_ = 0;                    // The nodes have agreed on this key last.
   std::map<std::pair<Slot, NodeId>, Tick> back_;  // A node has served a deleted value again since this time.
   std::optional<measure::Finding> came_back_;
   std::optional<measure::Finding> gone_;

@@ -33,6 +33,7 @@ class DurableOwners final : public Check {
   void conclude(measure::Programs& found) const override {
     bool has_judged = false;
     for (Slot slot = 0; slot < holdings_.versions(); ++slot) {
+      has_judged |= has_survived(slot);
       if (!must_survive(slot)) continue;
       has_judged = true;
       if (!is_forgotten(slot)) continue;
@@ -54,6 +55,12 @@ class DurableOwners final : public Check {
   }
 
  private:
+  /// Whether the owner has shown the version after a restart. It may have overwritten it since.
+  bool has_survived(Slot slot) const {
+    const history::Holdings::Trail& own = holdings_.trail(slot, holdings_.write(slot).node);
+    return own.kept != kNever && own.kept > own.killed && !wiped_.contains(holdings_.write(slot).node);
+  }
+
   bool is_forgotten(Slot slot) const {
     const history::Holdings::Write& write = holdings_.write(slot);
     return write.deletes

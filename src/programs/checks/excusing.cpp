@@ -140,15 +140,11 @@ std::vector<const Excuse*> excuses_for(const Finding& finding, std::span<const E
 
 void limit_repairs(const scenario::Scenario& scenario, std::span<const Excuse> excuses,
                    std::span<Finding> findings) {
-  const bool has_outsider = std::ranges::any_of(findings, [&](const Finding& each) {
-    return each.scope.symptoms.front() == measure::Symptom::belief && !excuses_for(each, excuses).empty();
-  });
   for (Finding& finding : findings) {
     if (!finding.scope.is_repairable) continue;
     const bool is_excused = !excuses_for(finding, excuses).empty();
     finding.scope.is_repairable = false;
-    if (is_excused || has_outsider || excuses_for(finding, excuses).empty() || !promises_delivery(scenario))
-      continue;
+    if (is_excused || excuses_for(finding, excuses).empty() || !demands_delivery(scenario)) continue;
     finding.scope.is_repairable = true;
     // Release 0.10 did not wait for new writes at such a node.
     if (!finding.former_signature)

@@ -19,7 +19,7 @@ std::vector<const history::Excuse*> excuses_for(const measure::Finding& finding,
                                                 std::span<const history::Excuse> excuses);
 
 /// Leaves `is_repairable` set only where it takes the excuse of a power loss away. Nobody need repair a node
-/// if the program does not promise delivery, or if an excuse lets a node stay outside of the cluster.
+/// if a lost write is no failure.
 void limit_repairs(const scenario::Scenario& scenario, std::span<const history::Excuse> excuses,
                    std::span<measure::Finding> findings);
 

@@ -36,7 +36,18 @@ inline constexpr std::string_view kForgotten = "forgotten";
 inline constexpr std::string_view kOrphans = "orphans";
 inline constexpr std::string_view kDataRecovery = "data_recovery";
 inline constexpr std::string_view kNotRefilled = "not_refilled";
+inline constexpr std::string_view kPacketsSinceFault = "packets_since_fault";
 inline constexpr std::string_view kWarning;  ///< no figure
+
+// These tallies only serve comparisons.
+inline constexpr std::string_view kIdlePackets = "idle_packets";  ///< Nodes sent them before time 0.
+inline constexpr std::string_view kStormPackets =
+    "storm_packets";  ///< Nodes had sent them when a storm ended the run.
+inline constexpr std::string_view kShortenedWait =
+    "shortened_wait";  ///< The run ended so long after its faults.
+
+/// The name of the worst case among the writes of a run.
+inline constexpr std::string_view kSlowestWrite = "commit_latency";
 
 /// The signatures of all lost versions begin with this, whatever their flaw.
 inline constexpr std::string_view kLostVersion = "lost-version";

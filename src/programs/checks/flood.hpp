@@ -21,13 +21,14 @@ class FloodMeter final : public history::Observer {
   void observe(const history::Record& record) override;
 
   /// Whether so many packets have just arrived that a run without faults should serve as a yardstick.
-  bool is_high() const { return exceeds(0); }
+  bool is_high(Tick now) const { return exceeds(0, now); }
 
   /// Returns nothing unless far more packets have just arrived than in that run.
-  std::optional<measure::Finding> flood_beside(const history::Calm& calm) const;
+  std::optional<measure::Finding> flood_beside(const history::Calm& calm, Tick now) const;
 
  private:
-  bool exceeds(std::uint64_t usual) const;
+  std::uint64_t arrivals_after(Tick at) const;
+  bool exceeds(std::uint64_t usual, Tick now) const;
 
   const history::History& history_;
   std::deque<Tick> arrivals_;  // These lie within Calm::kWindow of the last one.

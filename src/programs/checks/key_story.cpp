@@ -136,6 +136,18 @@ measure::Finding KeyStory::came_back(Slot value, Slot write) const {
       .blamed = blamed};
 }
 
+measure::Finding KeyStory::ignored(const std::vector<Slot>& values, Slot write) const {
+  const history::Holdings::Write& own = holdings_.write(write);
+  return {.text = fmt::format("an owner undoes its own {}: {} for key {} at the end, though {}",
+                              own.deletes ? "delete" : "write", who_serves({own.node}, values), name_,
+                              deed(write)),
+          .flaw = {own.deletes ? "key-comes-back" : "value-comes-back",
+                   "an owner should serve the last write that it has acknowledged"},
+          .version = Version{write} + 1,
+          .node = own.node,
+          .at = own.asked};
+}
+
 measure::Finding KeyStory::lost(Slot write) const {
   const history::Holdings::Write& own = holdings_.write(write);
   std::set<Fate> blamed;

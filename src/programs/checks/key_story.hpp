@@ -30,6 +30,9 @@ class KeyStory {
   /// All serve `value`, though `write` replaced it.
   measure::Finding came_back(Slot value, Slot write) const;
 
+  /// All serve these values, though their owner has acknowledged `write` after them.
+  measure::Finding ignored(const std::vector<Slot>& values, Slot write) const;
+
   /// No node serves the key, though no delete can have followed `write`.
   measure::Finding lost(Slot write) const;
 

@@ -57,7 +57,9 @@ const std::vector<Kind>& kinds() {
                                           ROW(after_load),
                                           ROW(since_fault),
                                           ROW(startup),
-                                          ROW(waivers)};
+                                          ROW(waivers),
+                                          ROW(traffic_parts),
+                                          ROW(slowest_write)};
 #undef ROW
   return table;
 }
@@ -128,6 +130,18 @@ const measure::Finding* storm_in(const measure::Outcome& outcome) {
   for (const measure::Finding& each : outcome.programs->findings)
     if (each.flaw.kind == kTrafficStorm.kind) return &each;
   return nullptr;
+}
+
+std::int64_t size_of_storm(const measure::Programs& found) {
+  if (found.figures.empty()) return 0;
+  const auto packets = found.figures.back().find(kStormPackets);
+  return packets == found.figures.back().end() ? 0 : packets->second.greatest;
+}
+
+const char* why_cut_short(const measure::Programs& found) {
+  const auto is_storm = [](const measure::Finding& each) { return each.flaw.kind == kTrafficStorm.kind; };
+  return std::ranges::any_of(found.findings, is_storm) ? "a traffic storm has ended the run"
+                                                       : measure::kCutShort;
 }
 
 std::uint64_t losses_in(const measure::Programs& found) {

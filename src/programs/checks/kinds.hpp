@@ -47,6 +47,12 @@ std::vector<const Figure*> figures_that_are(Figure::Zero zero, const scenario::S
 /// Returns the warning of a run that has ended at its traffic limit, or null.
 const measure::Finding* storm_in(const measure::Outcome& outcome);
 
+/// Returns how many packets or messages had been sent when a storm ended the last run.
+std::int64_t size_of_storm(const measure::Programs& found);
+
+/// Says why a run with `cut_short` has no verdict: a storm has ended it, or its budget.
+const char* why_cut_short(const measure::Programs& found);
+
 /// How many findings tell of a version that did not arrive.
 std::uint64_t losses_in(const measure::Programs& found);
 

@@ -55,6 +55,7 @@ Figure figure_of_load(std::string_view name, std::string_view meaning, std::stri
           .label = name,
           .per = kTimeOfLoad,
           .is_traffic = true,
+          .counted = name,
           .rank = rank};
 }
 

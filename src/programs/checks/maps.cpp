@@ -56,6 +56,7 @@ class Maps final : public Check {
       else if (const std::vector<Slot>& values = served.begin()->first;
                const std::optional<Slot> write = undone(key, values))
         found.add(kUndone, with_scope_of(*write, values.empty() ? story.lost(*write)
+                                                 : has_owners() ? story.ignored(values, *write)
                                                                 : story.came_back(values.front(), *write)));
     }
     if (has_judged) return;
@@ -117,10 +118,23 @@ class Maps final : public Check {
 
   /// A write or delete after which the key must not have only these values.
   std::optional<Slot> undone(const Key& key, const std::vector<Slot>& values) const {
+    if (has_owners()) return undone_by_owner(key, values);
     if (values.size() > 1) return {};
     if (values.empty()) return lost(key);
     for (auto write = key.writes.rbegin(); *write != values.front(); ++write)
       if (counts(*write) && entries_.shown_before(values.front(), *write) != kNever) return *write;
+    return {};
+  }
+
+  /// The acknowledged writes of one owner have a sure order. One without an answer may take effect later.
+  std::optional<Slot> undone_by_owner(const Key& key, const std::vector<Slot>& values) const {
+    if (!std::ranges::all_of(values, [this](Slot value) { return holdings_.is_acknowledged(value); }))
+      return {};
+    for (auto write = key.writes.rbegin(); write != key.writes.rend(); ++write) {
+      if (holdings_.write(*write).deletes ? values.empty() : std::ranges::binary_search(values, *write))
+        break;
+      if (holdings_.is_acknowledged(*write)) return counts(*write) ? std::optional(*write) : std::nullopt;
+    }
     return {};
   }
 

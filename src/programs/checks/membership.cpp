@@ -32,6 +32,7 @@ class Membership final : public Check {
                  scenario::has_partial_views(context.scenario)) {
     for (NodeId node = 0; node < context.history.nodes(); ++node)
       if (!context.history.duties(node).tells_members) beliefs_.set_silent(node);
+    beliefs_.set_poll_period(scenario::period_of_members(context.scenario));
   }
 
   void observe(const history::Record& record) override {

@@ -9,6 +9,7 @@
 #include "base/units.hpp"
 #include "programs/checks/flaws.hpp"
 #include "programs/checks/judge.hpp"
+#include "programs/checks/kinds.hpp"
 #include "programs/checks/shortfall.hpp"
 
 namespace hearsay::checks {
@@ -32,7 +33,7 @@ class NewWrites final : public Check {
   }
 
   void finish(measure::Programs& found) const override {
-    if (found.cut_short) return found.cannot_judge(kUndelivered, measure::kCutShort);
+    if (found.cut_short) return found.cannot_judge(kUndelivered, why_cut_short(found));
     if (!scenario_.programs.server) return judge_versions(found);
     if (!arrivals_.wait()) return found.cannot_judge(kUndelivered, "clients did not wait for new writes");
     const Shortfall shortfall = shortfall_of(scenario_, arrivals_, calm_);

@@ -49,10 +49,10 @@ class Rest final : public Check {
     if (step == nullptr) return;
     now_ = step->at;
     while (!sent_.empty() && sent_.front().at <= step->at - kWindow) {
-      earlier_.push_back(sent_.front().at);
+      earlier_.push_back(sent_.front());
       sent_.pop_front();
     }
-    while (!earlier_.empty() && earlier_.front() <= step->at - 3 * kWindow) earlier_.pop_front();
+    while (!earlier_.empty() && earlier_.front().at <= step->at - 3 * kWindow) earlier_.pop_front();
     if (history_.has_begun() && step->at < first_fault_)
       before_ = sent_.size() * kWindow / std::clamp(first_fault_, kSecond, kWindow);
     if (history_.phase().phase != history::Phase::rest) return;
@@ -96,14 +96,18 @@ class Rest final : public Check {
     return "";
   }
 
-  /// Returns the packets of the quietest of the last three windows. The phase of a slower timer does not
-  /// change that.
+  /// Adds up what each node has sent in its quietest of the last three windows. The phase of a slower timer
+  /// does not change that.
   std::int64_t steady_packets() const {
-    const auto second = std::ranges::upper_bound(earlier_, now_ - 2 * kWindow);
-    std::int64_t least = std::ssize(sent_);
-    if (now_ >= 2 * kWindow) least = std::min(least, earlier_.end() - second);
-    if (now_ >= 3 * kWindow) least = std::min(least, second - earlier_.begin());
-    return least;
+    constexpr Duration kWindows = 3;
+    std::map<NodeId, std::array<std::int64_t, kWindows>> by_sender;
+    for (const Sent& each : sent_) ++by_sender[each.from][0];
+    for (const Sent& each : earlier_) ++by_sender[each.from][each.at > now_ - 2 * kWindow ? 1 : 2];
+    const Duration whole = std::clamp<Duration>(now_ / kWindow, 1, kWindows);
+    std::int64_t packets = 0;
+    for (const auto& [node, windows] : by_sender)
+      packets += *std::min_element(windows.begin(), windows.begin() + whole);
+    return packets;
   }
 
   bool is_loud() const { return sent_.size() > calm_.packets + calm_.packets / 2 + 2; }
@@ -149,7 +153,7 @@ class Rest final : public Check {
   Context context_;
   const history::History& history_;
   std::deque<Sent> sent_;     // in the last window
-  std::deque<Tick> earlier_;  // in the two windows before it
+  std::deque<Sent> earlier_;  // in the two windows before it
   history::Calm calm_ = {false};
   history::PhaseChange end_ = {0, history::Phase::end};
   Tick now_ = 0;

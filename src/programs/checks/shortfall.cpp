@@ -21,14 +21,18 @@ bool is_clearly_lower(const history::Share& now, const history::Share& usual) {
 
 }  // namespace
 
-bool promises_delivery(const scenario::Scenario& scenario) {
+bool demands_delivery(const scenario::Scenario& scenario) {
   const auto fails = [&scenario](std::string_view figure) {
     return standing_of(1, *figure_named(figure), scenario) == Standing::fails;
   };
-  // A scenario without versions has no expectation on them, so it promises nothing.
-  return scenario.publish.versions > 0 && fails(kMissing) && fails(kDiverged) && !scenario.programs.expires &&
-         std::ranges::none_of(scenario.search.known,
-                              [](const auto& entry) { return entry.first.starts_with(kLostVersion); });
+  // A scenario without versions has no expectation on them, so it demands nothing.
+  return scenario.publish.versions > 0 && fails(kMissing) && fails(kDiverged) && !scenario.programs.expires;
+}
+
+bool promises_delivery(const scenario::Scenario& scenario) {
+  return demands_delivery(scenario) && std::ranges::none_of(scenario.search.known, [](const auto& entry) {
+           return entry.first.starts_with(kLostVersion);
+         });
 }
 
 /// Faults may swap the roles of nodes. So the lowest share is compared with the lowest one without faults,

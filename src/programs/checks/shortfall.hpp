@@ -25,6 +25,9 @@ struct Shortfall {
       {};  ///< These are mute or deaf, but a node does not do clearly better without faults.
 };
 
+/// Whether a lost version is a failure.
+bool demands_delivery(const scenario::Scenario& scenario);
+
 /// Whether a lost version is a new failure.
 bool promises_delivery(const scenario::Scenario& scenario);
 

@@ -3,13 +3,13 @@
 
 #include <algorithm>
 
+#include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/traffic_count.hpp"
 
 namespace hearsay::checks {
 namespace {
 
-constexpr std::string_view kPacketsSinceFault = "packets_since_fault";
 constexpr std::string_view kBytesSinceFault = "bytes_since_fault";
 constexpr std::string_view kTimeSinceFault = "time_since_fault";
 
@@ -43,7 +43,8 @@ class TrafficSinceFault final : public Check {
   TrafficCount count_;
 };
 
-Figure figure_since_fault(std::string_view name, std::string_view meaning, std::string_view plain) {
+Figure figure_since_fault(std::string_view name, std::string_view meaning, std::string_view plain,
+                          std::string_view counted) {
   return {.name = name,
           .meaning = meaning,
           .plain = plain,
@@ -51,7 +52,8 @@ Figure figure_since_fault(std::string_view name, std::string_view meaning, std::
           .zero = Figure::Zero::never,
           .per = kTimeSinceFault,
           .is_traffic = true,
-          .grows_with_run = true};
+          .grows_with_run = true,
+          .counted = counted};
 }
 
 }  // namespace
@@ -62,9 +64,9 @@ Kind since_fault() {
       .figures =
           {figure_since_fault(kPacketsSinceFault,
                               "the packets that servers send from the first fault to the end of the run",
-                              "packets since the first fault"),
+                              "packets since the first fault", "packets"),
            figure_since_fault(kBytesSinceFault, "the bytes of these packets, without headers",
-                              "bytes since the first fault"),
+                              "bytes since the first fault", "bytes"),
            {.name = kTimeSinceFault, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
       .applies = scenario::never_rests,
       .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "base/median.hpp"
+#include "programs/workload/generator.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -84,6 +85,9 @@ TrafficCount::Bursts TrafficCount::bursts_of(NodeId node, Unit unit, std::int64_
     end = std::ranges::find_if_not(begin, own.end(), is_high, &Second::sent);
     bursts.count += std::ranges::any_of(begin, end, is_high, &Second::counted) ? 1 : 0;
     if (std::cmp_less(begin - own.begin(), first_idle_second())) continue;
+    const Tick started = has_started_in_run(node) ? context_.history.lives().of(node).started
+                                                  : -workload::idle_time(context_.scenario);
+    bursts.phase = std::min(bursts.phase, (begin - own.begin()) - started / kSecond);
     std::int64_t size = 0;
     for (auto each = begin - 1; each != own.end() && each <= end; ++each)
       size += std::max<std::int64_t>(each->sent.at(unit) - usual, 0);
@@ -112,22 +116,22 @@ void TrafficCount::measure_bursts(std::string_view figure, Unit unit, measure::P
   std::int64_t nodes = 0;
   std::int64_t count = 0;
   std::vector<Bursts> all;
+  std::optional<std::int64_t> phase;
   for (NodeId node = 0; node < seconds_.size(); ++node) {
     const Bursts own = bursts_of(node, unit, usual[node], peak);
     if (own.size > 0) all.push_back(own);
     nodes += own.all > 0 && has_fixed_phase(node) ? 1 : 0;
     count += has_fixed_phase(node) ? own.count : 0;
+    if (!phase && has_fixed_phase(node)) phase = own.phase;
   }
-  const auto has_one_phase = [this](NodeId node) { return has_fixed_phase(node); };
-  if (all.empty() || upper_median(all, &Bursts::pause) < kSecondsOfSlowTimer ||
-      std::ranges::none_of(std::views::iota(NodeId{0}, context_.history.nodes()), has_one_phase))
-    return;
+  if (all.empty() || upper_median(all, &Bursts::pause) < kSecondsOfSlowTimer || !phase) return;
 
   const BurstTallies names(figure);
   found.measure(names.nodes).add(nodes);
   found.measure(names.count).add(count);
   found.measure(names.size).add(upper_median(all, &Bursts::size));
   found.measure(names.pause).add(upper_median(all, &Bursts::pause));
+  if (*phase != kNever) found.measure(names.phase).add(*phase);
   std::erase_if(all, [](const Bursts& each) { return each.gap == kNever; });
   if (all.empty()) return;
   found.measure(names.period).add(upper_median(all, &Bursts::pause));

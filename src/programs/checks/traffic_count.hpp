@@ -1,7 +1,8 @@
 #pragma once
 
 // Counts the traffic of one window of a run, and the bursts of a slow timer in it. Another phase of that
-// timer moves at most one burst of each node into the window, and a comparison excuses that.
+// timer moves at most one burst of each node into the window, and a comparison excuses that, unless
+// the runs of its baseline sample all phases.
 
 #include <array>
 #include <cstdint>
@@ -21,9 +22,10 @@ struct BurstTallies {
         size(std::string(figure) + ".burst_size"),
         pause(std::string(figure) + ".burst_pause"),
         period(std::string(figure) + ".burst_period"),
-        gap(std::string(figure) + ".burst_gap") {}
+        gap(std::string(figure) + ".burst_gap"),
+        phase(std::string(figure) + ".burst_phase") {}
 
-  std::vector<std::string> all() const { return {nodes, count, size, pause, period, gap}; }
+  std::vector<std::string> all() const { return {nodes, count, size, pause, period, gap, phase}; }
 
   std::string nodes;   ///< The nodes with bursts whose phase the age of the cluster does not vary.
   std::string count;   ///< The bursts of these nodes in the window.
@@ -31,6 +33,8 @@ struct BurstTallies {
   std::string pause;   ///< The longest time without a burst, in seconds. The period is at least that long.
   std::string period;  ///< The same time, if the run shows that the bursts repeat.
   std::string gap;     ///< The shortest time between two bursts.
+  std::string
+      phase;  ///< When the first of these nodes has its first idle burst, in seconds since it started.
 };
 
 class TrafficCount {
@@ -61,6 +65,7 @@ class TrafficCount {
     std::int64_t size = 0;
     std::int64_t pause = 0;
     std::int64_t gap = kNever;
+    std::int64_t phase = kNever;
   };
 
   Bursts bursts_of(NodeId node, Unit unit, std::int64_t usual, std::int64_t peak) const;

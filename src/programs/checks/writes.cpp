@@ -14,6 +14,7 @@
 #include "base/shown.hpp"
 #include "programs/checks/check.hpp"
 #include "programs/checks/flaws.hpp"
+#include "programs/checks/kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -77,7 +78,7 @@ class Writes final : public Check {
     if (history_.phase().phase != history::Phase::after || errors_.empty() || found.cut_short ||
         context_.scenario.faults.empty()) {
       for (const std::string_view figure : {kStaysReadOnly, kFewerWriters})
-        found.cannot_judge(figure, found.cut_short                    ? measure::kCutShort
+        found.cannot_judge(figure, found.cut_short                    ? why_cut_short(found)
                                    : context_.scenario.faults.empty() ? "the run has no faults"
                                                                       : "clients did not write again");
       return;

@@ -292,6 +292,7 @@ struct Message {
   const nlohmann::json* body = nullptr;  ///< if it is sent, and the transport can read it
   std::size_t bytes = 0;                 ///< of a packet that is sent
   bool opens = false;                    ///< that packet opens a connection
+  Traffic traffic = {};                  ///< It has the protocol and the ports of that packet.
 
   Fate damaged_by = kGoesOn;  ///< if it is delivered: the fault that changed its bytes
 };

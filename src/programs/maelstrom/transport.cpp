@@ -108,6 +108,8 @@ class Lines final : public Transport {
 
   /// Nodes that answer each message with several others soon send that much. Messages to a paused node also
   /// wait, but grow slowly.
+  const std::vector<std::uint64_t>& sent_by() const override { return sent_; }
+
   std::optional<measure::Finding> flood() const override {
     constexpr std::uint64_t kMostSlowly = 2'000'000;
     const std::uint64_t nodes = cluster_.nodes();

@@ -82,6 +82,7 @@ class Packets final : public Transport {
     wires_.set_slow(node, by, is_slow, cluster_.now());
   }
 
+  const std::vector<std::uint64_t>& sent_by() const override { return wires_.sent_by(); }
   std::uint64_t requests() const override { return wires_.requests(); }
   std::uint64_t spared_packets() const override { return wires_.spared_packets(); }
   measure::Loss fragments() const override { return wires_.fragments(); }
@@ -186,32 +187,34 @@ class Packets final : public Transport {
   Wires::Hooks hooks(const Parts& parts) {
     using What = history::Message::What;
     history::History& history = parts.history;
-    Wires::Hooks hooks = {.is_up = [this](NodeId node) { return cluster_.runs(node); },
-                          .sent =
-                              [this, &history](NodeId from, NodeId to, std::size_t bytes, bool opens) {
-                                if (bytes > 0 && from != kInitiator) spoke_[from] = cluster_.now();
-                                history.add(history::Message{.at = cluster_.run_time(),
-                                                             .from = from,
-                                                             .to = to,
-                                                             .what = What::sent,
-                                                             .bytes = bytes,
-                                                             .opens = opens});
-                              },
-                          .arrived =
-                              [this, &history](NodeId from, NodeId to, Fate damaged_by) {
-                                history.add(history::Message{.at = cluster_.run_time(),
-                                                             .from = from,
-                                                             .to = to,
-                                                             .what = What::delivered,
-                                                             .damaged_by = damaged_by});
-                              },
-                          .lost =
-                              [this, &history](NodeId from, NodeId to, std::size_t fault) {
-                                history.add(history::Message{cluster_.run_time(), from, to, What::dropped,
-                                                             static_cast<Fate>(fault + 1)});
-                              },
-                          .inspector = &parts.inspector,
-                          .date = cluster_.date()};
+    Wires::Hooks hooks = {
+        .is_up = [this](NodeId node) { return cluster_.runs(node); },
+        .sent =
+            [this, &history](NodeId from, NodeId to, std::size_t bytes, bool opens, const Traffic& traffic) {
+              if (bytes > 0 && from != kInitiator) spoke_[from] = cluster_.now();
+              history.add(history::Message{.at = cluster_.run_time(),
+                                           .from = from,
+                                           .to = to,
+                                           .what = What::sent,
+                                           .bytes = bytes,
+                                           .opens = opens,
+                                           .traffic = traffic});
+            },
+        .arrived =
+            [this, &history](NodeId from, NodeId to, Fate damaged_by) {
+              history.add(history::Message{.at = cluster_.run_time(),
+                                           .from = from,
+                                           .to = to,
+                                           .what = What::delivered,
+                                           .damaged_by = damaged_by});
+            },
+        .lost =
+            [this, &history](NodeId from, NodeId to, std::size_t fault) {
+              history.add(history::Message{cluster_.run_time(), from, to, What::dropped,
+                                           static_cast<Fate>(fault + 1)});
+            },
+        .inspector = &parts.inspector,
+        .date = cluster_.date()};
     if (scenario::form_of_read(parts.scenario) == "wire")
       hooks.payload = [this](NodeId to, std::string_view bytes) { client_.hear_wire(to, bytes); };
     return hooks;

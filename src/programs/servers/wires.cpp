@@ -239,7 +239,7 @@ void Wires::note_sent(const Batch& batch, const measure::Connection& connection)
   const Fate fate = batch.fate()[0];
   if (hooks_.sent)
     hooks_.sent(batch.from()[0], batch.to()[0], batch.bytes(),
-                connection.what == measure::Connection::What::opens);
+                connection.what == measure::Connection::What::opens, batch.traffic());
   if (fate != kGoesOn && hooks_.lost) hooks_.lost(batch.from()[0], batch.to()[0], fate - std::size_t{1});
   const Traffic::Unit unit = batch.traffic().unit;
   http_packets_ += unit == Traffic::Unit::http_packet ? 1 : 0;

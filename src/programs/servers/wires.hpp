@@ -40,7 +40,8 @@ class Wires {
     std::function<bool(NodeId node)> is_up = {};
 
     /// From time 0 on: a packet left, and a packet arrived at a node that is up.
-    std::function<void(NodeId from, NodeId to, std::size_t bytes, bool opens)> sent = {};
+    std::function<void(NodeId from, NodeId to, std::size_t bytes, bool opens, const Traffic& traffic)> sent =
+        {};
     std::function<void(NodeId from, NodeId to, Fate damaged_by)> arrived = {};
 
     /// A fault took a packet, a request or a response. `fault` is an index into the evidence.

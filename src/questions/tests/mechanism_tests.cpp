@@ -82,7 +82,8 @@ class MechanismTests {
         "One node restarts behind a partition, and takes writes. It has only what it has saved.", 2,
         {restart(last_, 2 * kDetect, kSecond),
          search::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", last_), 2 * kDetect,
-                         3 * kDetect)});
+                         3 * kDetect)})
+        .ends_at_any_phase = true;
     const search::Step ageing = pauses(8);
     add("aged restart",
         "One node refutes several suspicions, and then restarts. It must overrule what the others remember "

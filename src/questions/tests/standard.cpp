@@ -94,6 +94,7 @@ class SuiteFitter {
       if (subject_.server()) fit_to_server(row);
       spread_writes(row.test);
       if (row.meets_a_write) aim_at_write(row.test);
+      if (row.ends_at_any_phase) row.test.steps.back().longer_by = period_of_ages();
       row.test.set("run", "first_runs", kFirstRunsOfSuite).is_timed = true;
       if (row.test.nodes == 1) row.why_not = "it needs at least 2 nodes";
       StandardTest& test = suite_.tests.emplace_back(StandardTest{std::move(row)});
@@ -133,6 +134,12 @@ class SuiteFitter {
     const measure::Outcome run = run_measuring("watching the timers", idle);
     if (run.programs && run.programs->journal)
       suite_.oldest = period_of_timers(run.programs->journal->messages);
+  }
+
+  /// The ages of a description cover its timers, too.
+  Duration period_of_ages() const {
+    const std::optional<DurationModel>& ages = subject_.file.run.age;
+    return suite_.oldest.value_or(ages && ages->high > ages->low ? ages->high - ages->low : 30 * kSecond);
   }
 
   /// Takes the median of a few runs.

@@ -57,6 +57,7 @@ struct Test {
 
   bool precedes_detection = false;  ///< Its faults must end before the nodes detect them.
   bool meets_a_write = false;       ///< A write must fall into its first step.
+  bool ends_at_any_phase = false;  ///< Its last step must end at any phase of the timers of a restarted node.
 
   /// Returns `about` with the true length of that step.
   std::string comment() const;

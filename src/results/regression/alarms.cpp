@@ -120,7 +120,7 @@ class Alarms {
       } else if (metric.kind == Kind::messages) {
         metric.alarm = Reason::storm;
         metric.before = std::ranges::max(metric.old_runs);
-        metric.now = std::ranges::max(metric.new_runs);
+        metric.now = static_cast<double>(checks::size_of_storm(now_.outcome.programs.value()));
       } else if (metric.alarm != Reason::new_bug) {
         metric.alarm.reset();
         metric.gap = Reason::ended_by_storm;
@@ -202,13 +202,30 @@ std::optional<scenario::TrafficLimit> traffic_limit(const Samples& before,
   Duration length =
       std::max({scenario.run.length,
                 static_cast<Duration>(scenario.publish.versions) * scenario.publish.interval, kSecond});
-  if (const auto times = before.named.find(std::string(checks::figure_named("packets_since_fault")->per));
+  if (const auto times =
+          before.named.find(std::string(checks::figure_named(checks::kPacketsSinceFault)->per));
       times != before.named.end())
     if (const std::uint64_t time = times->second[static_cast<std::size_t>(busiest - before.sent.begin())];
         time != kNotJudged)
       length = std::max(length, static_cast<Duration>(time));
-  return scenario::TrafficLimit{
-      static_cast<std::uint64_t>(kTimesOfStorm * at_least_small(static_cast<double>(*busiest))), length};
+  const auto limit_for = [](std::uint64_t sent) {
+    return static_cast<std::uint64_t>(kTimesOfStorm * at_least_small(static_cast<double>(sent)));
+  };
+  scenario::TrafficLimit limit = {limit_for(*busiest), length};
+  if (const auto idle = before.named.find(std::string(checks::kIdlePackets)); idle != before.named.end())
+    limit.while_idle = limit_for(std::max(*busiest, std::ranges::max(idle->second)));
+  return limit;
+}
+
+Duration short_wait(const Samples& before) {
+  Duration longest = 20 * kSecond;
+  for (const checks::Figure* figure : checks::figures())
+    if (const auto times = before.named.find(std::string(figure->name));
+        figure->unit == checks::Figure::Unit::time && times != before.named.end())
+      for (const std::uint64_t time : times->second)
+        if (time < static_cast<std::uint64_t>(kNever))
+          longest = std::max(longest, static_cast<Duration>(time));
+  return 2 * longest;
 }
 
 bool held(const Samples& samples, const Expectation& expectation) {

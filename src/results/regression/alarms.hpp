@@ -19,6 +19,9 @@ void add_alarms(const Samples& before, const Samples& samples, const NewRuns& no
 std::optional<scenario::TrafficLimit> traffic_limit(const Samples& before,
                                                     const scenario::Scenario& scenario);
 
+/// Returns how long a run must wait for its cluster to be clearly slower than all of these.
+Duration short_wait(const Samples& before);
+
 /// Whether an expectation held. It returns false if the samples do not tell.
 bool held(const Samples& samples, const scenario::Expectation& expectation);
 

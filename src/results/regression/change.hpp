@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "programs/checks/traffic_parts.hpp"
 #include "results/verdict/intervals.hpp"
 #include "scenario/figure.hpp"
 
@@ -94,6 +95,14 @@ struct Evidence {
   std::uint64_t better_pairs = 0;
 };
 
+/// One kind of traffic in one time of the runs.
+struct TrafficPart {
+  std::string kind;  ///< "UDP port 7946", or the type of a message in quotes
+  checks::TrafficTime time;
+  double before;  ///< Both are amounts per second. NaN: the baseline does not tell.
+  double now;
+};
+
 struct Change {
   /// What `before` and `now` of a time are. They are the medians, unless only a few runs are worse.
   enum class Statistic : std::uint8_t { usual, p90, worst_run };
@@ -112,10 +121,15 @@ struct Change {
   std::size_t runs_now = 0;
   const scenario::Figure* figure = nullptr;  ///< The figure that it is, that it bounds, or that counts it.
   bool is_of_program = false;
+  bool is_lower_bound = false;           ///< The true value is greater than `now`.
+  std::optional<TrafficPart> part = {};  ///< This part of the traffic has moved most.
+  double pays_for = 0;                   ///< A significant gain excuses so many times the traffic.
+  std::string excused_in = {};           ///< The scenario of `excused_by`, if that is another one.
 
   bool is_worse() const { return status == Status::worse; }
   bool is_undecided() const { return status == Status::undecided; }
   bool is_traffic() const { return kind == Kind::count && figure != nullptr && figure->is_traffic; }
+  bool is_any_traffic() const { return is_traffic() || kind == Kind::messages; }
   bool has_values() const { return !std::isnan(before) && !std::isnan(now); }
   /// No new run has this failure, and it was frequent enough that more runs can show its fix.
   bool may_be_fixed() const {

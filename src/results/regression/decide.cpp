@@ -25,6 +25,7 @@ struct Weighed {
   Evidence evidence = {};  ///< It has the loss that is left after the excuse.
   std::optional<Reason> excuse = {};
   std::string excused_by = {};
+  std::string excused_in = {};
 };
 
 /// If the times of the new runs are inexact, the true loss lies between those of the best and the worst case.
@@ -79,11 +80,12 @@ double traffic_excused_by(const Weighed& weighed) {
 /// Runs the test that fits the nodes.
 class Scales {
  public:
-  Scales(const Samples& before, const Samples& now, Nodes nodes, double error)
+  Scales(const Samples& before, const Samples& now, Nodes nodes, const Terms& terms)
       : nodes_(nodes),
-        error_(error),
+        error_(terms.error),
+        paid_(terms.paid),
         repeats_seeds_(before.paired),
-        unpaired_(error, std::min(before.runs(), now.runs())) {}
+        unpaired_(terms.error, std::min(before.runs(), now.runs())) {}
 
   std::vector<Weighed> weigh(std::vector<Metric> metrics) const {
     std::vector<Weighed> all;
@@ -103,6 +105,7 @@ class Scales {
     Evidence evidence = nodes_ == Nodes::built_in ? paired_test(metric, error_, excused)
                                                   : unpaired_.weigh(metric, excused, repeats_seeds_);
     if (metric.holds) evidence.loss = Strength::none;
+    if (metric.is_lower_bound) evidence.gain = Strength::none;
     return evidence;
   }
 
@@ -130,10 +133,20 @@ class Scales {
       keep_weaker(test(metric, growth), Reason::gain);
       own.excused_by = best_gain.metric.subject;
     }
+    // The same change moves the traffic of two scenarios by slightly different factors.
+    constexpr double kSameGrowth = 1.05;
+    if (const auto paid = paid_.find(metric.subject); paid != paid_.end() && metric.is_traffic()) {
+      const Evidence rest = test(metric, paid->second.factor * std::max(kSameGrowth, metric.margin));
+      if (rest.loss >= own.evidence.loss) return;
+      keep_weaker(rest, Reason::gain);
+      own.excused_by = paid->second.gain;
+      own.excused_in = paid->second.scenario;
+    }
   }
 
   Nodes nodes_;
   double error_;
+  const PaidTraffic& paid_;
   bool repeats_seeds_;
   UnpairedTest unpaired_;
 };
@@ -192,7 +205,11 @@ Change change_of(const Weighed& weighed, Range range, const Terms& terms, std::u
                    .evidence = weighed.evidence,
                    .runs_before = metric.old_runs.size(),
                    .runs_now = metric.new_runs.size(),
-                   .figure = metric.figure};
+                   .figure = metric.figure,
+                   .is_lower_bound = metric.is_lower_bound,
+                   .part = metric.part,
+                   .pays_for = status == Status::better ? traffic_excused_by(weighed) : 0,
+                   .excused_in = reason == Reason::gain ? weighed.excused_in : ""};
   change.evidence.runs_to_decide =
       status == Status::undecided ? runs_to_decide(metric, reason, range.at_best) : 0;
   if (status >= Status::undecided) change.seeds = worst_seeds(weighed, first_seed);
@@ -207,21 +224,25 @@ std::vector<Change> compare(const Samples& before, const NewRuns& now, const Ter
   const Nodes nodes = !now.outcome.programs                 ? Nodes::built_in
                       : scenario::never_rests(now.scenario) ? Nodes::servers
                                                             : Nodes::programs;
-  const auto weigh = [&](const measure::Outcome& outcome, verdict::Verdict least_to_hold) {
-    const Samples samples = samples_after(before, now.scenario, outcome, least_to_hold);
+  const auto weigh = [&](const measure::Outcome& outcome, verdict::Verdict least_to_hold,
+                         Duration slack = 0) {
+    const Samples samples = samples_after(before, now.scenario, outcome, least_to_hold, slack);
     std::vector<Metric> metrics =
         metrics_of(before, samples, nodes, same_node_faults(terms.old_keys, now.scenario));
     add_alarms(before, samples, now, terms, metrics);
     if (before.has_earlier_rules && outcome.programs) leave_out_redefined(before, *outcome.programs, metrics);
-    return Scales(before, samples, nodes, terms.error).weigh(std::move(metrics));
+    return Scales(before, samples, nodes, terms).weigh(std::move(metrics));
   };
   const bool is_exact = !verdict::in_doubt(now.outcome) || has_only_slack(now.outcome);
-  const std::vector<Weighed> seen = weigh(now.outcome, verdict::Verdict::pass);
+  const Duration slack = has_only_slack(now.outcome) ? now.outcome.clock.value().slack : 0;
+  const std::vector<Weighed> seen = weigh(now.outcome, verdict::Verdict::pass, slack);
+  const std::vector<Weighed> plain = slack == 0 ? seen : weigh(now.outcome, verdict::Verdict::pass);
   const std::vector<Weighed> best =
       is_exact ? seen : weigh(verdict::at_best(now.outcome), verdict::Verdict::inconclusive);
   const std::vector<Weighed> worst =
       is_exact ? seen : weigh(verdict::at_worst(now.outcome), verdict::Verdict::pass);
-  HEARSAY_CHECK(best.size() == seen.size() && worst.size() == seen.size(), "doubt changes no subject");
+  HEARSAY_CHECK(best.size() == seen.size() && worst.size() == seen.size() && plain.size() == seen.size(),
+                "doubt changes no subject");
   std::vector<Change> all;
   all.reserve(seen.size());
   for (std::size_t i = 0; i < seen.size(); ++i) {
@@ -230,17 +251,34 @@ std::vector<Change> compare(const Samples& before, const NewRuns& now, const Ter
                             ? Range{seen[i].evidence, seen[i].evidence}
                             : Range{best[i].evidence, worst[i].evidence};
     all.push_back(change_of(seen[i], range, terms, now.outcome.seed));
+    // The slack of the clock changes the decision, and never the figure.
+    if (seen[i].metric.is_fraction()) all.back().now = plain[i].metric.now;
     all.back().is_of_program = nodes != Nodes::built_in;
   }
   return all;
 }
 
 std::vector<Change> compare_samples(const Samples& before, const Samples& now, double error) {
+  const Terms terms = {error};
   std::vector<Change> all;
   for (const Weighed& each :
-       Scales(before, now, Nodes::servers, error).weigh(metrics_of(before, now, Nodes::servers, true)))
-    all.push_back(change_of(each, {each.evidence, each.evidence}, {error}, now.seed));
+       Scales(before, now, Nodes::servers, terms).weigh(metrics_of(before, now, Nodes::servers, true)))
+    all.push_back(change_of(each, {each.evidence, each.evidence}, terms, now.seed));
   return all;
+}
+
+void add_paid_traffic(const std::vector<Change>& changes, const std::string& scenario, PaidTraffic& paid) {
+  const auto gain = std::ranges::max_element(changes, {}, &Change::pays_for);
+  if (gain == changes.end() || gain->pays_for == 0) return;
+  for (const Change& change : changes) {
+    if (!change.is_any_traffic() || change.status == Status::not_compared || !(change.now > change.before))
+      continue;
+    const PaidGrowth growth = {std::min(change.now / at_least_small(change.before), gain->pays_for),
+                               gain->subject, scenario};
+    if (PaidGrowth& known = paid.try_emplace(change.subject, growth).first->second;
+        known.factor < growth.factor)
+      known = growth;
+  }
 }
 
 std::size_t parts_of_error(const Samples& before, const measure::Outcome& now) {

@@ -3,6 +3,7 @@
 // Gives each metric its status. `check`, `compare` and `sweep` all ask here. docs/contributing/comparisons.md
 // shows the way.
 
+#include <map>
 #include <set>
 #include <vector>
 
@@ -19,13 +20,29 @@ struct NewRuns {
   const verdict::Judgement& judgement;
 };
 
+/// A gain in one scenario has come with this growth of a metric of traffic.
+struct PaidGrowth {
+  double factor;
+  std::string gain;  ///< The subject that has gained.
+  std::string scenario;
+
+  friend bool operator==(const PaidGrowth&, const PaidGrowth&) = default;
+};
+
+/// The key is the subject of the traffic.
+using PaidTraffic = std::map<std::string, PaidGrowth>;
+
+/// Adds the growth for which the significant gains of a scenario pay. The greatest one stays.
+void add_paid_traffic(const std::vector<Change>& changes, const std::string& scenario, PaidTraffic& paid);
+
 struct Terms {
   double error;  ///< One part of the command's chance of a false alarm. See `parts_of_error`.
   Keys old_keys = {};
   bool asks_the_same = false;  ///< The new runs must yield each metric of the old ones.
   bool is_cut_short = false;   ///< The runs end before their budget, so a hint of a loss is no pass.
   std::set<NodeId> unchanged_nodes =
-      {};  ///< These run the new program on both sides, so their failures may be new.
+      {};                 ///< These run the new program on both sides, so their failures may be new.
+  PaidTraffic paid = {};  ///< The other scenarios of the suite pay for this.
 };
 
 /// Returns one change for each metric of either side.

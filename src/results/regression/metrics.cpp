@@ -11,6 +11,7 @@
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/traffic_count.hpp"
 #include "results/regression/amounts.hpp"
+#include "results/regression/moved_traffic.hpp"
 
 namespace hearsay::regression {
 namespace {
@@ -191,6 +192,10 @@ class MetricList {
     summarize_runs(metric);
     if (!metric.gap && !figure.counts_findings()) leave_out_crashes(metric);
     if (!metric.gap) add_net_values(metric);
+    if (const auto bounds = now_.lower_bounds.find(metric.subject); bounds != now_.lower_bounds.end())
+      metric.is_lower_bound = 2 * bounds->second >= measured(metric.new_runs).size();
+    if (figure.is_traffic)
+      metric.part = part_that_moved(before_, now_, figure.counted, metric.now > metric.before);
     if (!metric.gap && figure.name == checks::kStartup) metric.margin = margin_of_start(metric.before);
     add(std::move(metric), unless(has_same_load));
   }
@@ -203,7 +208,8 @@ class MetricList {
       for (std::size_t run = 0; run < net.size(); ++run) gross[run] = std::min(gross[run], net[run]);
       return gross;
     };
-    if (!figure.net.empty())
+    const bool is_any_phase = figure.is_traffic && samples_phases(figure);
+    if (!figure.net.empty() && !is_any_phase)
       metric.net = {
           figure.harmless == checks::Figure::Cause::timer_phase ? Reason::timer_phase : Reason::short_pause,
           net_of(metric.old_runs, before_), net_of(metric.new_runs, now_)};
@@ -213,8 +219,20 @@ class MetricList {
     };
     const double delay = usual_value(checks::kStartup, now_) - usual_value(checks::kStartup, before_);
     if (figure.includes_start && delay > 0) subtract(delay, Reason::slower_start);
-    if (const double moved = figure.is_traffic ? traffic_of_moved_bursts(figure) : 0; moved != 0)
+    if (const double moved = figure.is_traffic && !is_any_phase ? traffic_of_moved_bursts(figure) : 0;
+        moved != 0)
       subtract(moved, Reason::timer_phase);
+  }
+
+  /// Whether a slow timer fires at many different times in the runs of the baseline. Its mean traffic then
+  /// depends on no phase. The idle window has no bursts of its own.
+  bool samples_phases(const checks::Figure& figure) const {
+    constexpr std::size_t kLeastPhases = 8;
+    const checks::BurstTallies names(figure.net.empty() ? figure.name : checks::kPacketsSinceFault);
+    Values phases = measured(values_in(row_in(before_.named, names.phase)));
+    if (std::set(phases.begin(), phases.end()).size() < kLeastPhases) return false;
+    std::ranges::sort(phases);
+    return 3 * (p90_of_runs(phases) - phases[phases.size() / 10]) >= usual_value(names.pause, before_);
   }
 
   /// Returns what another phase of a slow timer has moved into the window of a figure, or out of it. A timer
@@ -311,6 +329,7 @@ class MetricList {
                      .new_runs = values_in(&now),
                      .margin = kMessagesThatMatter};
     summarize_runs(metric);
+    metric.part = part_that_moved(before_, now_, "packets", metric.now > metric.before);
     add(std::move(metric), nodes_ == Nodes::servers ? Reason::counted_as_packets : unless(has_same_load_));
   }
 

@@ -41,6 +41,8 @@ struct Metric {
   std::optional<Net> net = {};
   bool is_per_run = false;  ///< A run meets this bound wholly, or not at all.
   const scenario::Figure* figure = nullptr;
+  bool is_lower_bound = false;  ///< Most new runs ended before this time did.
+  std::optional<TrafficPart> part = {};
 
   std::optional<Reason> gap = {};    ///< Why the values cannot be compared.
   std::optional<Reason> alarm = {};  ///< What the new runs show without statistics.

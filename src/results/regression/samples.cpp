@@ -12,6 +12,7 @@
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
 #include "programs/checks/traffic_count.hpp"
+#include "programs/checks/traffic_parts.hpp"
 #include "results/regression/amounts.hpp"
 #include "results/verdict/demand.hpp"
 #include "results/verdict/doubt.hpp"
@@ -80,19 +81,37 @@ Row sent_by_run(const measure::Outcome& outcome) {
   return row;
 }
 
-/// A time that was broken off counts with its lower bound. A figure that no run has observed gets no row.
-void add_row_of(const checks::Figure& figure, const measure::Programs& programs, Samples& samples) {
+/// A time that was broken off counts with its lower bound. So does an endless one in a run that did not wait
+/// in full. A figure that no run has observed gets no row, unless it `is_needed`.
+void add_row_of(const checks::Figure& figure, const measure::Programs& programs, Samples& samples,
+                bool is_needed = false) {
   Row row(samples.runs(), kNotJudged);
   bool is_observed = false;
+  std::size_t lower_bounds = 0;
   for (std::size_t run = 0; run < std::min(row.size(), programs.figures.size()); ++run) {
-    const auto found = programs.figures[run].find(figure.name);
-    if (found == programs.figures[run].end() || found->second.count + found->second.censored == 0) continue;
+    const measure::Tallies& tallies = programs.figures[run];
+    const auto found = tallies.find(figure.name);
+    if (found == tallies.end() || found->second.count + found->second.censored == 0) continue;
     const measure::Tally& tally = found->second;
     is_observed |= tally.count > 0;
-    row[run] = static_cast<std::uint64_t>(tally.count > 0 ? checks::value_of(figure, tally)
-                                                          : tally.greatest_censored);
+    std::int64_t value = tally.count > 0 ? checks::value_of(figure, tally) : tally.greatest_censored;
+    const auto shortened = value == kNever ? tallies.find(checks::kShortenedWait) : tallies.end();
+    if (shortened != tallies.end()) value = shortened->second.greatest;
+    lower_bounds += tally.count == 0 || shortened != tallies.end() ? 1U : 0U;
+    row[run] = static_cast<std::uint64_t>(value);
   }
-  if (is_observed) samples.named.emplace(figure.name, std::move(row));
+  if (!is_observed && !(is_needed && lower_bounds > 0)) return;
+  samples.named.emplace(figure.name, std::move(row));
+  if (lower_bounds > 0) samples.lower_bounds.emplace(figure.name, lower_bounds);
+}
+
+/// A run without a part of the traffic has 0 of it.
+void add_traffic_parts(const measure::Programs& programs, Samples& samples) {
+  for (std::size_t run = 0; run < std::min(samples.runs(), programs.figures.size()); ++run)
+    for (const auto& [name, tally] : programs.figures[run])
+      if (name.starts_with(checks::kTrafficPart) || name == checks::kIdlePackets)
+        samples.named.try_emplace(name, samples.runs()).first->second[run] =
+            static_cast<std::uint64_t>(tally.sum);
 }
 
 void add_results(const measure::Outcome& outcome, Samples& samples) {
@@ -105,6 +124,7 @@ void add_results(const measure::Outcome& outcome, Samples& samples) {
         add_row_of({.name = name, .meaning = ""}, *outcome.programs, samples);
     add_row_of({.name = figure->net, .meaning = "", .total = figure->total}, *outcome.programs, samples);
   }
+  add_traffic_parts(*outcome.programs, samples);
   std::map<std::string, Row>& findings = samples.findings.emplace();
   // An endless exchange only restates the traffic, which has its own metrics.
   for (const measure::Finding& finding : outcome.programs->findings)
@@ -201,9 +221,12 @@ Samples samples_of(const scenario::Scenario& scenario, const measure::Outcome& o
 }
 
 Samples samples_after(const Samples& before, const scenario::Scenario& scenario,
-                      const measure::Outcome& outcome, Verdict held) {
+                      const measure::Outcome& outcome, Verdict held, Duration slack) {
   Samples samples = all_but_pace(scenario, outcome, held);
-  const Duration slack = has_only_slack(outcome) ? outcome.clock.value().slack : 0;
+  for (const checks::Figure* figure : checks::figures())
+    if (const std::string name(figure->name);
+        outcome.programs && before.named.contains(name) && !samples.named.contains(name))
+      add_row_of(*figure, *outcome.programs, samples, true);
   if (slack > 0)
     forgive_slack(before, all_but_pace(scenario, verdict::at_best(outcome), Verdict::inconclusive), samples);
   const measure::Summary summary = measure::summarize(outcome);

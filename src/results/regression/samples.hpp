@@ -71,6 +71,9 @@ struct Samples {
   bool has_earlier_method = false;  ///< Rows that had another meaning are left out.
   bool has_earlier_rules = false;   ///< Release 0.10 or an earlier one has judged these runs of programs.
 
+  /// For each time of the newer side: how many of its values are only lower bounds.
+  std::map<std::string, std::size_t> lower_bounds = {};
+
   std::size_t runs() const { return committed.size(); }
 };
 
@@ -78,9 +81,9 @@ struct Samples {
 Samples samples_of(const scenario::Scenario& scenario, const measure::Outcome& outcome);
 
 /// Returns the newer side, whose commits are counted against the latencies of `before`. An expectation holds
-/// in a run whose verdict is at least `held`. A difference within the slack of a live clock is left out.
+/// in a run whose verdict is at least `held`. A difference within `slack` is left out.
 Samples samples_after(const Samples& before, const scenario::Scenario& scenario,
-                      const measure::Outcome& outcome, verdict::Verdict held);
+                      const measure::Outcome& outcome, verdict::Verdict held, Duration slack);
 
 /// Whether the slack of a live clock is the only doubt about an outcome.
 bool has_only_slack(const measure::Outcome& outcome);

@@ -51,16 +51,27 @@ double variance_of_mean(const Values& values) {
   return squares == 0 ? 0 : squares / static_cast<double>(values.size() * (values.size() - 1));
 }
 
-/// An amount counts if its median, its p90 or its mean has grown by the margin.
+/// Traffic counts if its mean has grown by the margin. For another amount, its median or its p90 will do.
 bool exceeds_margin(const Metric& metric, const Values& before, const Values& now, double excused) {
   if (metric.is_fraction()) return metric.now - metric.before <= -kShareThatMatters;
   if (metric.percentile) return metric.now > kLatencyThatMatters * metric.before;
   const auto has_grown = [&](auto of) {
     return of(now) > (excused > 0 ? excused * at_least_small(of(before)) : metric.margin * of(before));
   };
+  if (metric.is_traffic()) return has_grown(mean_of_runs<double>);
   const auto median = [](const Values& runs) { return upper_median(runs); };
   return !metric.is_amount() || has_grown(median) || has_grown(p90_of_runs) ||
          has_grown(mean_of_runs<double>);
+}
+
+/// Another distribution of the same traffic has a low score, too. So the mean must also have grown beyond
+/// chance.
+Strength growth_of_mean(const Values& before, const Values& now) {
+  const double growth = mean_of_runs(now) - mean_of_runs(before);
+  const double error = std::sqrt(variance_of_mean(before) + variance_of_mean(now));
+  return growth >= 3 * error   ? Strength::significant
+         : growth >= 2 * error ? Strength::likely
+                               : Strength::hint;
 }
 
 /// Returns the score with the sides swapped, or 1 if the metric has not improved by its margin.
@@ -128,8 +139,10 @@ Evidence UnpairedTest::weigh(const Metric& metric, double excused, bool repeats_
   const Values now = measured(metric.new_runs);
   if (!is_no_worse && exceeds_margin(metric, before, now, excused))
     evidence.loss = loss_in(before, now, margin);
-  if (metric.is_traffic() && metric.new_runs.size() < kRunsToSeeGain)
-    evidence.loss = std::min(evidence.loss, Strength::likely);
+  if (metric.is_traffic() && evidence.loss > Strength::hint)
+    evidence.loss =
+        std::min({evidence.loss, growth_of_mean(before, now),
+                  metric.new_runs.size() < kRunsToSeeGain ? Strength::likely : Strength::significant});
   // A signature has only one threshold, so its score is a true p-value.
   if (const double score = score_of_gain(metric, before, now); score <= kScoreOfGain)
     evidence.gain = score <= doubts_ || metric.kind == Kind::signature ? Strength::likely : Strength::hint;

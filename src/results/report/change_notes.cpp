@@ -62,6 +62,7 @@ void add_note_of_runs(Note note, const Check& check, bool is_update, Notes& note
   if (!own.empty() && std::ranges::all_of(own, was_in_baseline)) {
     note.text.insert(0, "old, as in the baseline: ");
     note.topic += " (old)";
+    note.is_old = true;
     note.gravity -= kBeforeOtherNotes;
   }
   notes.push_back(std::move(note));
@@ -96,7 +97,7 @@ void add_changes(const std::vector<regression::Change>& changes, std::string_vie
   notes.push_back({.level = worst->is_worse() ? Level::failure : Level::inconclusive,
                    .text = fmt::format("it {} worse than {}: {}. {}", worst->is_worse() ? "is" : "may be",
                                        other, fmt::join(texts, "; "), worst_runs(*worst)),
-                   .command = show.empty() ? "" : fmt::format("{} --seed {}", show, worst->seeds.front()),
+                   .command = show.empty() ? "" : command_for(*worst, show),
                    .has_case = worst->is_worse(),
                    .is_in_table = true});
 }

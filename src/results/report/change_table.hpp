@@ -13,13 +13,19 @@ namespace hearsay::report {
 struct ChangeRow {
   const Check* check;
   const regression::Change* change;
-  std::vector<const Check*> others = {};     ///< It has the same status in these.
-  std::vector<const Check*> undecided = {};  ///< It is worse in `check`, and undecided in these.
-  std::size_t more_traffic = 0;              ///< It also stands for so many other metrics of traffic.
+  std::vector<const Check*> others = {};  ///< It has the same status in these, for the same reason.
+  std::size_t more_traffic = 0;           ///< It also stands for so many other metrics of traffic.
 };
 
 /// New failures come first. With details, each metric of each scenario has a row of its own.
 std::vector<ChangeRow> change_rows(const Checks& checks, bool has_details);
+
+/// Keeps the rows that explain a red result: what is worse, a fixed failure, and a fall of traffic in a
+/// scenario that has regressed.
+std::vector<ChangeRow> red_rows(std::vector<ChangeRow> rows);
+
+/// Returns the text of these rows, with one line for each.
+std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style);
 
 /// A `brief` table counts the other scenarios of a row, and does not name them.
 Table change_table(const std::vector<ChangeRow>& rows, const TextStyle& style, bool is_brief);

@@ -10,6 +10,9 @@
 
 #include "base/rounded.hpp"
 #include "base/shown.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "programs/checks/flaws.hpp"
 #include "programs/checks/kinds.hpp"
 
 namespace hearsay::report {
@@ -105,6 +108,27 @@ std::pair<std::string_view, std::string_view> words_of_reason(Reason reason) {
   return {"no_evidence", "the runs show no change beyond the margin"};
 }
 
+/// Returns what the baseline met, and the worst run does not. It is empty if the scenario says that already.
+std::string expectation_of_baseline(const Change& change) {
+  const checks::Figure* const figure = change.figure;
+  if (change.reason == Reason::storm || change.kind == MetricKind::bound) return "";
+  if (change.kind == MetricKind::signature)
+    return figure != nullptr && figure->counts_findings() &&
+                   (figure->zero == checks::Figure::Zero::wished || figure->is_loss)
+               ? figure->expectation()
+               : "";
+  if (!change.has_values() || change.before >= static_cast<double>(kNever)) return "";
+  if (change.kind == MetricKind::time || change.kind == MetricKind::latency)
+    return fmt::format("{} <= {}", change.subject,
+                       format_duration(rounded_span(static_cast<Duration>(change.before))));
+  if (change.subject == "acknowledged")
+    return fmt::format("{} <= {:.1f}%", checks::kRefused, 100 * (1 - change.before));
+  if (change.kind == MetricKind::rate)
+    return fmt::format("{} >= {:.1f}%", change.subject, std::min(100 * change.before, 99.9));
+  if (figure != nullptr && figure->unit == checks::Figure::Unit::share) return "";
+  return fmt::format("{} <= {}", change.subject, static_cast<std::uint64_t>(change.before));
+}
+
 }  // namespace
 
 std::string name(const Change& change) {
@@ -134,8 +158,22 @@ std::string shown_value(const Change& change, double value) {
   return change.is_of_program ? "late or lost" : "lost";
 }
 
+std::string shown_new_value(const Change& change) {
+  return (change.is_lower_bound && change.now < static_cast<double>(kNever) ? ">" : "") +
+         shown_value(change, change.now);
+}
+
+std::string command_for(const Change& change, const std::string& show) {
+  std::string command = show;
+  const std::string that = expectation_of_baseline(change);
+  if (!that.empty()) command += " --set " + shell_word("expect.that=" + that);
+  const bool is_rate = change.kind == MetricKind::latency || change.subject.starts_with("commit_");
+  if (is_rate) command += " --set run.bounds=measured";
+  return fmt::format("{} --seed {}", command, change.seeds.front());
+}
+
 std::string size_of(const Change& change) {
-  if (!change.has_values()) return "";
+  if (!change.has_values() || change.is_lower_bound) return "";
   if (change.kind == MetricKind::rate || change.kind == MetricKind::bound ||
       change.kind == MetricKind::signature)
     return fmt::format("{:+.2f} pt", 100 * (change.now - change.before));
@@ -156,7 +194,7 @@ std::string change_text(const Change& change) {
                                    "run"),
                        change.subject);
   return fmt::format("{}: {} before, {} now", plain_name(change), shown_value(change, change.before),
-                     shown_value(change, change.now));
+                     shown_new_value(change));
 }
 
 std::string_view to_string(Status status) {
@@ -167,7 +205,8 @@ std::string_view to_string(Status status) {
 std::string_view to_string(Reason reason) { return words_of_reason(reason).first; }
 
 std::string explanation_of(const Change& change) {
-  return std::string(words_of_reason(change.reason).second) + plain_subject(change.excused_by);
+  return std::string(words_of_reason(change.reason).second) + plain_subject(change.excused_by) +
+         (change.excused_in.empty() ? "" : " in " + quote(change.excused_in));
 }
 
 std::string worst_runs(const Change& change) {

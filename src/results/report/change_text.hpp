@@ -19,6 +19,13 @@ std::string plain_name(const regression::Change& change, bool has_key = true);
 /// Returns "99.8%", "200ms", "never" or "-" for `before` or `now` of a change.
 std::string shown_value(const regression::Change& change, double value);
 
+/// Returns the new value. A lower bound has ">" before it.
+std::string shown_new_value(const regression::Change& change);
+
+/// Returns the command that shows the worst run of a change. `show` runs its scenario once. If it can, the
+/// command expects the value of the baseline, so that the run fails and tells why.
+std::string command_for(const regression::Change& change, const std::string& show);
+
 /// Returns "-0.77 pt" or "+66%". It is empty if the two values have no such difference.
 std::string size_of(const regression::Change& change);
 

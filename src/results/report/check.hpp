@@ -25,6 +25,7 @@ struct Check {
   bool needs_larger_baseline = false;
   double visible_share = 0;  ///< See regression::visible_share.
   std::vector<std::string> warnings = {};
+  bool is_unfinished = false;  ///< It got too few runs for a verdict, since the command had no use for more.
 };
 
 /// A command that the reader may run next.

@@ -58,8 +58,7 @@ Json subject(const Check& check, const Change& change) {
           {"seed", change.is_worse() ? Json(change.seeds.front()) : Json()},
           {"unsure", change.is_undecided()},
           {"seeds", change.is_worse() || change.is_undecided() ? Json(change.seeds) : Json::array()},
-          {"show", change.is_worse() ? Json(check.show + " --seed " + std::to_string(change.seeds.front()))
-                                     : Json()}};
+          {"show", change.is_worse() ? Json(command_for(change, check.show)) : Json()}};
 }
 
 Json object(const Check& check) {

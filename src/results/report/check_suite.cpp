@@ -17,8 +17,7 @@ TestCase subject_case(const Check& check, const regression::Change& change, bool
   shown.end = End::fail;
   shown.type = "fail";
   shown.message = change_text(change);
-  shown.details +=
-      worst_runs(change) + fmt::format("\nto see it: {} --seed {}\n", check.show, change.seeds.front());
+  shown.details += worst_runs(change) + fmt::format("\nto see it: {}\n", command_for(change, check.show));
   return shown;
 }
 

@@ -1,15 +1,18 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
 
 #include "base/shown.hpp"
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "results/report/change_table.hpp"
 #include "results/report/comparison_cells.hpp"
 #include "results/report/layout.hpp"
 #include "results/report/markdown.hpp"
 #include "results/report/notes_text.hpp"
+#include "results/report/what_went_wrong.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -57,7 +60,7 @@ std::string sentence_on_unchanged(const Checks& checks) {
   std::set<const Check*> shown;
   for (const ChangeRow& row : change_rows(checks, false)) {
     shown.insert(row.check);
-    for (const auto* more : {&row.others, &row.undecided}) shown.insert(more->begin(), more->end());
+    shown.insert(row.others.begin(), row.others.end());
   }
   std::vector<const Check*> rest;
   std::uint64_t runs = 0;
@@ -76,8 +79,7 @@ std::string sentence_on_unchanged(const Checks& checks) {
 std::vector<NextStep> steps_of(const Checks& checks, const std::vector<ChangeRow>& rows) {
   std::vector<NextStep> steps = checks.steps;
   if (!rows.empty() && rows.front().change->status >= regression::Status::undecided)
-    steps.insert(steps.begin(), {"Worst run", fmt::format("{} --seed {}", rows.front().check->show,
-                                                          rows.front().change->seeds.front())});
+    steps.insert(steps.begin(), {"Worst run", command_for(*rows.front().change, rows.front().check->show)});
   return steps;
 }
 
@@ -105,6 +107,80 @@ std::string within_lines(std::vector<Item> items, std::ptrdiff_t lines, std::str
   }
 }
 
+bool is_red(const Checks& checks, const std::vector<ChangeRow>& rows) {
+  return !checks.is_update && !rows.empty() && rows.front().change->is_worse();
+}
+
+/// A fall of traffic beside a worse metric may show the mechanism that is gone.
+std::string first_sentence(const std::vector<ChangeRow>& rows) {
+  const Check& check = *rows.front().check;
+  const std::string text = what_went_wrong(check, *rows.front().change);
+  const Change* clue = nullptr;
+  for (const Change& each : check.changes)
+    if (each.is_any_traffic() && each.status == regression::Status::better && each.part &&
+        each.part->before > 0 && (clue == nullptr || each.now / each.before < clue->now / clue->before))
+      clue = &each;
+  return printable(clue == nullptr
+                       ? text
+                       : text + ". " + capitalized(moved_traffic_in_words(*clue, check.result.scenario)));
+}
+
+std::string text_of_remarks(const Checks& checks, std::ptrdiff_t most_lines, const TextStyle& style) {
+  return within_lines(remarks_on(checks), most_lines, "remark", [&](const Notes& remarks) {
+    std::string lines;
+    for (const Note& each : remarks) lines += wrapped(each.sentence(), 2, style.width) + '\n';
+    return lines;
+  });
+}
+
+std::string text_of_steps(const Checks& checks, const std::vector<ChangeRow>& rows, const TextStyle& style) {
+  std::string steps;
+  for (const NextStep& step : steps_of(checks, rows))
+    steps += next_step(step.label, step.command, style) +
+             (step.remark.empty() ? "" : remark_on_step(step.remark, style));
+  return steps;
+}
+
+std::string line_on_unchanged(const Checks& checks, const TextStyle& style) {
+  const std::string rest = sentence_on_unchanged(checks);
+  return rest.empty() ? "" : marked_line(Verdict::pass, "✓", rest, style);
+}
+
+/// Counts what a red result leaves out. It is empty if that is nothing.
+std::string line_on_the_rest(const std::vector<ChangeRow>& rows, const Notes& notes, const TextStyle& style) {
+  std::vector<std::string> parts;
+  if (const auto undecided = std::ranges::count_if(rows, &Change::is_undecided, &ChangeRow::change);
+      undecided > 0)
+    parts.push_back(shown_count(static_cast<std::uint64_t>(undecided), "undecided row"));
+  if (const auto old = std::ranges::count_if(notes, &Note::is_old); old > 0)
+    parts.push_back(shown_count(static_cast<std::uint64_t>(old), "failure") + " that the baseline had");
+  if (parts.empty()) return "";
+  return marked_line(Verdict::inconclusive, "?",
+                     fmt::format("--details shows {}", fmt::join(parts, ", and ")), style);
+}
+
+/// It fits on a screen, with the heading and the verdict of the command.
+std::string red_text(const Checks& checks, const std::vector<ChangeRow>& rows, const WriteContext& context) {
+  constexpr std::ptrdiff_t kScreen = 34;
+  const TextStyle& style = context.style;
+  std::string text = '\n' + marked_line(Verdict::fail, "✗", first_sentence(rows), style) + '\n';
+  text += within_lines(red_rows(rows), kScreen / 3, "row",
+                       [&](const std::vector<ChangeRow>& some) { return red_table(some, style); });
+  Notes notes = notes_beside_table(context.conclusion);
+  text += line_on_the_rest(rows, notes, style) + line_on_unchanged(checks, style);
+  // The counts at the end have the scenarios that are not finished.
+  std::erase_if(notes, [&](const Note& note) {
+    return note.is_old || note.level == Note::Level::inconclusive ||
+           (note.level == Note::Level::failure && note.topic == rows.front().change->subject);
+  });
+  if (const std::string remarks = text_of_remarks(checks, kScreen / 7, style); !remarks.empty())
+    text += '\n' + remarks;
+  const std::string steps = text_of_steps(checks, rows, style);
+  text += within_lines(notes, kScreen - lines_in(text + steps), "note",
+                       [&](const Notes& some) { return '\n' + text_of_notes(some, style); });
+  return text + '\n' + steps;
+}
+
 }  // namespace
 
 std::vector<std::string> failing_expectations(const verdict::Judgement& judgement) {
@@ -126,46 +202,37 @@ std::string counts_in_words(const Checks& checks) {
   std::string text =
       fmt::format("{} of {} regressed", std::ranges::count(checks.all, Verdict::fail, &Check::verdict),
                   shown_count(checks.all.size() + checks.missing.size(), "scenario"));
-  if (const auto undecided = std::ranges::count(checks.all, Verdict::inconclusive, &Check::verdict);
+  const auto unfinished = std::ranges::count_if(checks.all, &Check::is_unfinished);
+  if (const auto undecided =
+          std::ranges::count(checks.all, Verdict::inconclusive, &Check::verdict) - unfinished;
       undecided > 0)
     text += fmt::format("; {} inconclusive", undecided);
+  if (unfinished > 0) text += fmt::format("; {} not finished", unfinished);
   if (!checks.missing.empty()) text += fmt::format("; {} without a result", checks.missing.size());
   return text;
 }
 
-/// The red result of a suite fits on a screen, with the heading and the verdict of the command.
 std::string to_text(const Checks& checks, const WriteContext& context) {
   const TextStyle& style = context.style;
-  const bool is_brief =
-      context.conclusion.verdict == Verdict::fail && checks.all.size() > 1 && !style.has_details;
-  const std::ptrdiff_t screen = is_brief ? 34 : PTRDIFF_MAX;
   const std::vector<ChangeRow> rows = change_rows(checks, style.has_details);
-  std::string steps;
-  for (const NextStep& step : steps_of(checks, rows))
-    steps += next_step(step.label, step.command, style) +
-             (step.remark.empty() ? "" : remark_on_step(step.remark, style));
-  std::string text = within_lines(remarks_on(checks), screen / 7, "remark", [&](const Notes& remarks) {
-    std::string lines;
-    for (const Note& each : remarks) lines += wrapped(each.sentence(), 2, style.width) + '\n';
-    return lines;
-  });
-  std::string table =
-      within_lines(rows, screen / 2 - lines_in(text), "row", [&](const std::vector<ChangeRow>& some) {
-        return change_table(some, style, true).text("  ", style.width);
-      });
-  if (const std::string rest = sentence_on_unchanged(checks); !rest.empty())
-    table += marked_line(Verdict::pass, "✓", rest, style);
+  if (is_red(checks, rows) && !style.has_details) return red_text(checks, rows, context);
+  std::string text =
+      is_red(checks, rows) ? '\n' + marked_line(Verdict::fail, "✗", first_sentence(rows), style) : "";
+  text += text_of_remarks(checks, PTRDIFF_MAX, style);
+  const std::string table = (rows.empty() ? "" : change_table(rows, style, true).text("  ", style.width)) +
+                            line_on_unchanged(checks, style);
   if (!table.empty()) text += '\n' + table;
-  text += within_lines(notes_beside_table(context.conclusion), screen - lines_in(text + steps), "note",
-                       [&](const Notes& some) { return '\n' + text_of_notes(some, style); });
+  if (const Notes notes = notes_beside_table(context.conclusion); !notes.empty())
+    text += '\n' + text_of_notes(notes, style);
   text += legend_of(checks, style);
-  return text + (text.empty() ? "" : "\n") + steps;
+  return text + (text.empty() ? "" : "\n") + text_of_steps(checks, rows, style);
 }
 
 std::string to_markdown(const Checks& checks, const WriteContext& context) {
   const TextStyle style = {.has_details = context.style.has_details};
   const std::vector<ChangeRow> rows = change_rows(checks, style.has_details);
   std::string text = markdown_of(Conclusion{context.conclusion.verdict, context.conclusion.counts});
+  if (is_red(checks, rows)) text += "\n✗ " + markdown_text(first_sentence(rows)) + ".\n";
   if (!rows.empty()) text += '\n' + change_table(rows, style, false).markdown();
   if (const std::string rest = sentence_on_unchanged(checks); !rest.empty())
     text += "\n✓ " + markdown_text(rest) + ".\n";

@@ -29,6 +29,7 @@ struct Note {
   std::vector<std::string> metrics =
       {};                    ///< A comparison knows its expectation and its signatures by these subjects.
   bool is_in_table = false;  ///< The table of changes says the same.
+  bool is_old = false;       ///< The baseline had this failure, too.
 
   /// Returns "subject: text".
   std::string sentence() const;

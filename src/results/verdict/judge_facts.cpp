@@ -254,6 +254,9 @@ std::string first_finding(const Condition& condition, const Outcome& outcome, st
     if (finding.run == run && finding.figure == condition.figure->name && signatures.size() < most &&
         signatures.insert(checks::signature_of(finding)).second)
       text += (text.empty() ? ": " : ". Besides, ") + finding.text;
+  if (const std::string worst = outcome.programs->worst_case_of(condition.figure->name, run);
+      text.empty() && !worst.empty())
+    return ": " + worst;
   return text;
 }
 
@@ -297,7 +300,7 @@ std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenari
 }
 
 std::string why_no_version(const Outcome& outcome) {
-  if (outcome.programs && outcome.programs->cut_short) return measure::kCutShort;
+  if (outcome.programs && outcome.programs->cut_short) return checks::why_cut_short(*outcome.programs);
   if (outcome.programs && std::ranges::any_of(outcome.programs->findings, [](const measure::Finding& each) {
         return each.flaw.kind == checks::kUnseen.kind;
       }))

@@ -212,6 +212,10 @@ struct ClientsKeys : KeysOfTable {
   TypedKey<std::int64_t> budget =
       add("budget", whole_number(1, 1'000'000'000'000, 100'000),
           {"stop a run after this many steps: a node wakes, or writes a line or 1000 bytes", "none"});
+  TypedKey<std::int64_t> traffic_limit = add("traffic_limit", whole_number(1, 1'000'000'000'000, 10'000),
+                                             {"stop a run as a traffic storm when the nodes have sent more "
+                                              "packets or messages than this, before time 0 or after it",
+                                              "none; check derives one from its baseline"});
 };
 
 /// The protocols declare the other keys.
