@@ -8,14 +8,22 @@
 
 #include "questions/check_sides.hpp"
 #include "questions/checked_runs.hpp"
+#include "results/regression/amounts.hpp"
 
 namespace hearsay::questions {
 namespace {
 
 using regression::Change;
 
-/// How soon a scenario gets more runs. Traffic comes late, since a gain in any scenario may pay for it.
-enum class Suspicion : std::uint8_t { hint, undecided, lacks_runs, hint_in_few_runs, clearly_worse };
+/// How soon a scenario gets more runs. Traffic comes late if a gain in some scenario may pay for it.
+enum class Suspicion : std::uint8_t {
+  hint,
+  undecided,
+  lacks_runs,
+  hint_in_few_runs,
+  clearly_worse,
+  excessive_traffic
+};
 
 /// Gives each scenario a few runs. Then the one that looks worst gets more, until one fails or all are
 /// decided.
@@ -122,13 +130,27 @@ class SuiteCheck {
     }
   }
 
-  /// Traffic alone decides nothing while some scenario may still show a gain.
+  /// Whether traffic has grown twice as much as the best change of any scenario could pay for. So great a
+  /// gain would show in a scenario's first runs.
+  bool is_excessive(const Change& change) const {
+    if (!change.is_any_traffic() || change.evidence.loss == regression::Strength::none) return false;
+    double payable = regression::kSeveralTimes;
+    for (const auto& [i, runs] : begun_)
+      for (const Change& each : check_of(i).changes) payable = std::max(payable, each.pays_for);
+    return change.now > 2 * payable * regression::at_least_small(change.before);
+  }
+
+  bool has_excessive_traffic(std::size_t i) const {
+    return has_change(i, [this](const Change& each) { return is_excessive(each); });
+  }
+
+  /// Traffic alone decides nothing while some scenario may still show a gain that pays for it.
   bool is_red() const {
     const bool may_gain =
         std::ranges::any_of(begun_, [](const auto& each) { return each.second.lacks_first_runs(); });
     return std::ranges::any_of(begun_, [&](const auto& each) {
       return !is_open(each.first) && has_change(each.first, [&](const Change& change) {
-        return change.is_worse() && (!change.is_any_traffic() || !may_gain);
+        return change.is_worse() && (!change.is_any_traffic() || !may_gain || is_excessive(change));
       });
     });
   }
@@ -137,6 +159,7 @@ class SuiteCheck {
     const auto loses = [](regression::Strength least) {
       return [least](const Change& each) { return !each.is_any_traffic() && each.evidence.loss >= least; };
     };
+    if (has_excessive_traffic(i)) return Suspicion::excessive_traffic;
     if (has_change(i, loses(regression::Strength::likely))) return Suspicion::clearly_worse;
     const bool is_undecided = report::most_telling(check_of(i).changes) != nullptr;
     if (!begun_.at(i).lacks_first_runs()) return is_undecided ? Suspicion::undecided : Suspicion::hint;
@@ -149,10 +172,15 @@ class SuiteCheck {
   }
 
   /// A new failure says most about its cause. Of scenarios that look alike, the one with the most runs is
-  /// decided soonest.
+  /// decided soonest. Much traffic makes runs slow, so the scenario with the least of it comes first.
   auto rank_of(std::size_t i) const {
     const report::Check& check = check_of(i);
-    return std::tuple(suspicion_of(i),
+    const Suspicion suspicion = suspicion_of(i);
+    const measure::Outcome& outcome = check.result.outcome;
+    return std::tuple(suspicion,
+                      suspicion == Suspicion::excessive_traffic
+                          ? -static_cast<std::int64_t>(outcome.messages.sent / outcome.runs)
+                          : 0,
                       has_change(i,
                                  [](const Change& each) {
                                    return each.kind == regression::Kind::signature &&
@@ -165,6 +193,7 @@ class SuiteCheck {
   /// Once the job is red, more runs only serve to explain it. A frequent new failure may be the cause, unless
   /// one is proved already.
   bool may_explain(std::size_t i) const {
+    if (has_excessive_traffic(i)) return false;
     if (begun_.at(i).lacks_first_runs())
       return suspects_left_ > 0 && suspicion_of(i) >= Suspicion::hint_in_few_runs;
     const auto has_proved_failure = [this](const auto& each) {

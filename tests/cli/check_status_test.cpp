@@ -112,7 +112,7 @@ TEST_F(CheckStatus, AStormEndsItsFirstRun_ButNoUpdate) {
   const std::string storm = pair("got and udp.sendto(beat, peer)", keys);
   const Ended red = command("check", storm);
   EXPECT_EQ(red.exit_code, 1);
-  EXPECT_THAT(red.out, HasSubstr("traffic-storm 0 of 3 1 of 1 new failure"));
+  EXPECT_THAT(red.out, HasSubstr("traffic-storm 0 of 3 1 of 1 new"));
   EXPECT_THAT(command("check", storm, {"--repeat=1", "--set=run.length=3s"}).out,
               Not(HasSubstr("ended the run")));
   EXPECT_EQ(command("check", storm, {"--update", "--repeat=1"}).exit_code, 0);

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iomanip>
 #include <nlohmann/json.hpp>
 #include <sstream>
 #include <string>
@@ -97,7 +98,7 @@ TEST_F(Check, OneThatCommitsLessIsFoundAndShown) {
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(ended.out, AllOf(HasSubstr("fault.wifi.probability was 40%, now is 70%"),
                                HasSubstr("commit rate"), HasSubstr("worse"),
-                               ContainsRegex("Worst run .* --repeat 1 --seed "), HasSubstr("Reproduce ")));
+                               ContainsRegex("Worst run .* --repeat 1 .*--seed "), HasSubstr("Reproduce ")));
   const Json result = checked({"--set", "fault.wifi.probability=70%"});
   EXPECT_EQ(result["check"]["verdict"], "fail");
   const Json rate = subject(result, "commit_rate");
@@ -106,7 +107,7 @@ TEST_F(Check, OneThatCommitsLessIsFoundAndShown) {
   // The command repeats the worst run, which commits less than the scenario did in the baseline.
   std::vector<std::string> words;
   std::istringstream command(rate["show"].get<std::string>());
-  for (std::string word; command >> word;) words.push_back(word);
+  for (std::string word; command >> std::quoted(word, '\'');) words.push_back(word);
   ASSERT_THAT(words.front(), EndsWith("hearsay"));
   words.erase(words.begin());
   words.insert(words.end(), {"--json", "-"});
@@ -203,7 +204,8 @@ TEST_F(Check, ANewExpectationMustHold) {
   const std::string failing = std::string(kLossy) + "[[expect]]\nthat = \"messages.sent <= 700\"\n";
   const Ended ended = check({}, failing);
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, AllOf(HasSubstr("messages.sent <= 700 does not hold"), HasSubstr("new, and fails")));
+  EXPECT_THAT(ended.out,
+              AllOf(HasSubstr("messages.sent <= 700 does not hold"), HasSubstr("is new and does not hold")));
   EXPECT_EQ(subject(checked({}, failing), "messages.sent <= 700")["baseline"], nullptr);
   update(failing);
   EXPECT_EQ(check({}, failing).exit_code, 0) << "nor did it before";

@@ -46,7 +46,7 @@ TEST_F(Gate, ANewCrashFailsAtOnce_AndAnOldOneDoesNot) {
   ASSERT_EQ(check("", {"--update"}).exit_code, 0);
   const Ended crashed = check("stumbles");
   EXPECT_EQ(crashed.exit_code, 1);
-  EXPECT_THAT(crashed.out, AllOf(ContainsRegex("crash: KeyError.* 0 of 20 [0-9]+ of 20 new failure"),
+  EXPECT_THAT(crashed.out, AllOf(ContainsRegex("crash: KeyError.* 0 of 20 [0-9]+ of 20 new"),
                                  ContainsRegex("Worst run .* --repeat 1 --seed [0-9]+")));
   ASSERT_EQ(check("stumbles", {"--update"}).exit_code, 0);
   EXPECT_EQ(check("stumbles").exit_code, 0);
@@ -56,7 +56,7 @@ TEST_F(Gate, TrafficThatComesEveryHalfMinuteCounts) {
   ASSERT_EQ(check("", {"--update"}).exit_code, 0);
   const Ended ended = check("syncs");
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_THAT(ended.out, ContainsRegex("bytes after load( [^ ]+){2,3} worse"));
+  EXPECT_THAT(ended.out, ContainsRegex("bytes after load grew .*: UDP port 8000 grew from"));
 }
 
 TEST_F(Gate, AKeptFailureFailsUntilTheDescriptionIsFixed) {

@@ -128,7 +128,7 @@ TEST_F(Membership, CheckFindsThatDetectionGotSlower) {
   const Ended slower = check({"--set", "nodes.values.timeout=5"});
   EXPECT_EQ(slower.exit_code, 1) << slower.err;
   EXPECT_THAT(slower.out, AllOf(HasSubstr("nodes.values.timeout was 3, now is 5"),
-                                ContainsRegex("detection time [23]\\.[0-9]+s [45]\\.[0-9]+s [^ ]+ worse")));
+                                ContainsRegex("detection time [23]\\.[0-9]+s [45]\\.[0-9]+s \\+[0-9]+%")));
 }
 
 TEST_F(Membership, LimitSaysHowMuchLossOverWhichTime) {

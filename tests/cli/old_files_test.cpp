@@ -82,7 +82,7 @@ TEST_F(OldFiles, TheFirstBaselinesAreComparedWithoutRetries) {
                     HasSubstr("--update")));
   const Ended worse = here({"check", "lossy.toml", "--baseline", "baseline-1.json", "--loss", "60%"});
   EXPECT_EQ(worse.exit_code, 1);
-  EXPECT_THAT(worse.out, HasSubstr("--set publish.retry=false --repeat 1 --seed "));
+  EXPECT_THAT(worse.out, HasSubstr("--set publish.retry=false --repeat 1 "));
 }
 
 // Today, coverage shows that the nodes forgot. It was higher by the old rule, and recovery never came.

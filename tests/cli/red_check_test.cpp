@@ -81,7 +81,7 @@ TEST_F(RedCheck, BeginsWithASentence_AndItsWorstRunFailsByThatMetric) {
   ASSERT_EQ(red.exit_code, 1) << red.out << red.err;
   EXPECT_THAT(on_one_line(red.out),
               ContainsRegex("baseline.json ✗ In \"death\", failure detection time grew from 3[.0-9]*s in the "
-                            "baseline to 8[.0-9]*s: .* node 2 at 2s, and node . saw that last"));
+                            "baseline to 8[.0-9]*s: .* node 2 off at 2s, and node . saw that last"));
   EXPECT_THAT(red.out, HasSubstr("1 of 2 scenarios regressed; 1 not finished"));
   EXPECT_EQ(nlohmann::json::parse(text_of(folder_.path("result.json")))[0]["runs"], 2);
 

@@ -45,8 +45,9 @@ TEST_F(StandardJob, AWriteFallsIntoThePowerBlip) {
   folder_.write("forgetful.py", text_of(HEARSAY_SOURCE_DIR "/tests/programs/forgetful.py"));
   folder_.write("it.toml", text_of(HEARSAY_SOURCE_DIR "/tests/support/released/unnoticed.toml"));
   ASSERT_EQ(here({"init", "--node=it.toml", "--with=power-blip", "blip.toml"}).exit_code, 0);
-  // This server sends each write once, so the node misses just that one.
-  EXPECT_THAT(here({"run", "blip.toml", "--repeat=1"}).out, HasSubstr("not checked: 1 write that node 2"));
+  const std::string result = here({"run", "blip.toml", "--repeat=1", "--csv=writes.csv"}).out;
+  EXPECT_THAT(result, HasSubstr("At 4.73s: cut the power of node 2. Start again after 200ms"));
+  EXPECT_THAT(file("writes.csv"), ContainsRegex(",committed,48[0-9][0-9][.,]"));
 }
 
 TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
@@ -70,7 +71,7 @@ TEST_F(StandardJob, IsRedForARegression_AndGreenForAHarmlessChange) {
   EXPECT_EQ(red.exit_code, 1);
   for (const std::string& text : {red.out, file("summary.md")})
     EXPECT_THAT(text, AllOf(ContainsRegex("detection time [ |]*3[.0-9]*s[ |]*7[.0-9]*s"),
-                            HasSubstr("short pauses: no regression in 6 runs"),
+                            HasSubstr("1 of 2 scenarios regressed; 1 not finished"),
                             HasSubstr("run suite/dead-machine.toml"),
                             HasSubstr("--baseline baseline.json --update")));
 
@@ -139,7 +140,7 @@ TEST_F(StandardJob, OfTheBuiltInNodesCatchesTheLossOfFullExchanges) {
   EXPECT_EQ(check("--quiet").exit_code, 0);
   const Ended red = check("--set=gossip.protocol=push");
   EXPECT_EQ(red.exit_code, 1);
-  EXPECT_THAT(red.out, AllOf(ContainsRegex("✗ .* and [0-9] more "), ContainsRegex("commit rate +100% ")));
+  EXPECT_THAT(red.out, AllOf(ContainsRegex("✗ .* \\+[0-9] more "), ContainsRegex("commit rate +100% ")));
 }
 
 }  // namespace

@@ -124,15 +124,20 @@ TEST_F(SequentialCheck, MoreTrafficSkipsNoScenario_AndOnlyOneGetsFurtherRuns) {
                      .runs = 6,
                      .adds_runs = true};
   work.before = measure_baseline(runner, {work}, {}, {}).at(0).block;
-  packets = 900;
+  packets = 500;
   const std::vector<Checked> both = check(runner, {work, work}, {});
   EXPECT_EQ(both[0].check.value().verdict, Verdict::fail);
   EXPECT_EQ(both[1].check.value().result.outcome.runs, 6U);
   EXPECT_EQ(report::most_telling(both[1].check.value().changes)->reason, regression::Reason::cut_short);
 
-  // Slow runs wait for the verdict on their traffic, but a pass needs all first runs.
-  sent = 900;
-  EXPECT_EQ(check(runner, {work, work}, {})[1].check.value().result.outcome.runs, 1U);
+  // Even slow runs all take place, since any scenario may show the gain that pays for the traffic.
+  sent = 500;
+  EXPECT_EQ(check(runner, {work, work}, {})[1].check.value().result.outcome.runs, 6U);
+  // No scenario has a gain that could pay for so much.
+  packets = 900;
+  const std::vector<Checked> excessive = check(runner, {work, work}, {});
+  EXPECT_EQ(excessive[0].check.value().verdict, Verdict::fail);
+  EXPECT_EQ(excessive[1].check.value().result.outcome.runs, 1U);
   packets = 100;
   EXPECT_EQ(check(runner, {work, work}, {})[1].check.value().result.outcome.runs, 6U);
 }
@@ -150,11 +155,12 @@ TEST_F(SequentialCheck, AnInterruptionKeepsWhatIsDecided_AndPassesNothingElse) {
                      .runs = 6,
                      .adds_runs = true};
   work.before = measure_baseline(runner, {work}, {}, {}).at(0).block;
-  runner.interrupt_after = runner.started.size() + 9;
+  // Each scenario gets two runs, and then the first one gets its other four.
+  runner.interrupt_after = runner.started.size() + 11;
   const std::vector<Checked> all = check(runner, {work, work, work}, {});
   EXPECT_EQ(all[0].check.value().verdict, Verdict::pass);
   EXPECT_THAT(all[1].check.value().reasons, ::testing::Contains(::testing::HasSubstr("interrupted")));
-  EXPECT_FALSE(all[2].check);
+  EXPECT_EQ(all[2].check.value().verdict, Verdict::inconclusive);
 }
 
 TEST_F(SequentialCheck, AFrequentNewFailureIsDecidedAlthoughAnotherScenarioHasFailed) {

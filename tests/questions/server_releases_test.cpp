@@ -144,13 +144,14 @@ TEST_F(ServerReleases, HalfTheLatencyExcusesALittleMoreTraffic) {
             Verdict::pass);
 }
 
-TEST_F(ServerReleases, AFigureThatIsNoLongerJudgedIsWorse) {
+TEST_F(ServerReleases, ADeathThatNobodyNoticesIsWorse_WithALowerBound) {
   const report::Check check = checked({}, {.detection = 0});
   EXPECT_EQ(check.verdict, Verdict::fail);
-  EXPECT_THAT(check.changes,
-              ::testing::Contains(::testing::AllOf(
-                  ::testing::Field(&regression::Change::subject, "detection"),
-                  ::testing::Field(&regression::Change::reason, regression::Reason::no_longer_measured))));
+  EXPECT_THAT(check.changes, ::testing::Contains(::testing::AllOf(
+                                 ::testing::Field(&regression::Change::subject, "detection"),
+                                 ::testing::Field(&regression::Change::status, regression::Status::worse),
+                                 ::testing::Field(&regression::Change::now, 8 * kSecond),
+                                 ::testing::Field(&regression::Change::is_lower_bound, true))));
 }
 
 TEST_F(ServerReleases, ReadsThatAreTooCoarseAreNoPassAndTheirAdviceFindsTheChange) {

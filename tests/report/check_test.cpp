@@ -44,14 +44,17 @@ Checks some_checks() {
   return {{check}, {missing}};
 }
 
+const std::string kShowsRate =
+    "hearsay run it.toml --set 'expect.that=commit_rate >= 99.8%' --set run.bounds=measured --seed 17";
+
 TEST(CheckText, HasWhatIsToldThenALineAChangeThenHowToSeeIt) {
   const std::string text = on_terminal(some_checks(), {});
   EXPECT_THAT(
       text,
       AllOf(HasSubstr("gossip.fanout was 3, now is 2\n"), HasSubstr("other: no result: port 8000 is taken\n"),
-            ::testing::ContainsRegex("commit rate +99.8% +97.1% +-2.70 pt +worse\n"), Not(HasSubstr("p99")),
-            HasSubstr("Worst run   hearsay run it.toml --seed 17\n"), Not(HasSubstr("\x1b"))));
-  EXPECT_THAT(on_terminal(some_checks(), {.colour = true}), HasSubstr("\x1b[31mworse\x1b[0m"));
+            ::testing::ContainsRegex("thirty percent loss +commit rate +99.8% +97.1% +-2.70 pt\n"),
+            Not(HasSubstr("p99")), HasSubstr("Worst run   " + kShowsRate + "\n"), Not(HasSubstr("\x1b"))));
+  EXPECT_THAT(on_terminal(some_checks(), {.colour = true}), HasSubstr("\x1b[31m✗\x1b[0m"));
 }
 
 TEST(CheckText, AnUnchangedScenarioTakesOneLineAndHasNoRules) {
@@ -93,7 +96,7 @@ TEST(CheckMarkdown, BeginsWithTheVerdict) {
   EXPECT_THAT(
       as_markdown(some_checks()),
       AllOf(::testing::StartsWith("**verdict: fail**. 1 of 2 scenarios regressed; 1 without a result."),
-            HasSubstr("| worse |"), HasSubstr("hearsay run it.toml --seed 17")));
+            HasSubstr("| worse |"), HasSubstr(kShowsRate)));
 }
 
 TEST(CheckJson, IsTheResultObjectWithItsCheck) {
@@ -104,7 +107,7 @@ TEST(CheckJson, IsTheResultObjectWithItsCheck) {
   EXPECT_EQ(rate["subject"], "commit_rate");
   EXPECT_EQ(rate["regression"], true);
   EXPECT_EQ(rate["low"], -0.03);
-  EXPECT_EQ(rate["show"], "hearsay run it.toml --seed 17");
+  EXPECT_EQ(rate["show"], kShowsRate);
   EXPECT_EQ(check["subjects"][1]["now"], 3100);
   EXPECT_EQ(check["subjects"][1]["show"], nullptr);
 }
@@ -153,9 +156,8 @@ TEST(CheckText, ARowStandsOnce_AndARedSuiteFitsOnAScreen) {
   const std::string text = on_terminal(checks, {.width = 100});
   EXPECT_LE(std::ranges::count(text, '\n'), 36);
   EXPECT_THAT(text, AllOf(::testing::ContainsRegex("change\n  ✗  scenario 19 +never-merges +0 of 50 +6 of 6 "
-                                                   "+new failure\n  ✗  scenario 0 and 19 more +commit rate"),
-                          ::testing::ContainsRegex("lost <= 0 +100% +50% .* undecided in 1 run"),
-                          HasSubstr("more rows"), HasSubstr("--seed 5\n")));
+                                                   "+new\n  ✗  scenario 0 \\+19 more +commit rate"),
+                          HasSubstr("--details shows 20 undecided rows"), HasSubstr("--seed 5\n")));
   EXPECT_THAT(as_markdown(checks),
               AllOf(HasSubstr("scenario 0, scenario 1,"), HasSubstr("a gap of scenario 19")));
 }

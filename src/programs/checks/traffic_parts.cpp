@@ -18,7 +18,7 @@ class TrafficParts final : public Check {
   explicit TrafficParts(const Context& context) : scenario_(context.scenario), history_(context.history) {}
 
   void observe(const history::Record& record) override {
-    if (!history_.has_begun() || history_.phase().phase >= history::Phase::end) return;
+    if (!history_.has_begun() || history_.phase().phase == history::Phase::after) return;
     if (const auto* step = std::get_if<history::Step>(&record)) {
       lengths_[time_] += step->at - std::exchange(now_, step->at);
       time_ = present_time();

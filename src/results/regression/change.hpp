@@ -123,7 +123,7 @@ struct Change {
   bool is_of_program = false;
   bool is_lower_bound = false;           ///< The true value is greater than `now`.
   std::optional<TrafficPart> part = {};  ///< This part of the traffic has moved most.
-  double pays_for = 0;                   ///< A significant gain excuses so many times the traffic.
+  double pays_for = 0;                   ///< If it is a gain, it excuses so many times the traffic.
   std::string excused_in = {};           ///< The scenario of `excused_by`, if that is another one.
 
   bool is_worse() const { return status == Status::worse; }

@@ -62,19 +62,22 @@ std::pair<Status, Reason> decide(const Weighed& weighed, Range range, const Term
   return {Status::same, Reason::no_evidence};
 }
 
-/// Returns how many times the traffic may grow for the gain of a metric, or 0. A bound, a signature and the
+/// Returns how many times the traffic may grow if a metric has gained, or 0. A bound, a signature and the
 /// slowest commit only restate other metrics, and no traffic speeds up a start.
-double traffic_excused_by(const Weighed& weighed) {
-  const Metric& metric = weighed.metric;
+double traffic_excused_by(const Metric& metric) {
   const bool counts = metric.kind == Kind::rate || metric.percentile ||
                       (metric.kind == Kind::time && metric.subject != checks::kStartup) ||
                       (metric.kind == Kind::count && !metric.is_traffic());
-  if (!counts || weighed.evidence.gain == Strength::none) return 0;
+  if (!counts) return 0;
   return std::max<double>(
       kSeveralTimes,
       metric.is_fraction()
           ? metric.now / std::max(metric.before, kShareThatMatters)
           : metric.before / std::max(metric.now, metric.kind == Kind::time ? kShortestWait : 1.0));
+}
+
+double traffic_paid_by(const Weighed& weighed) {
+  return weighed.evidence.gain == Strength::none ? 0 : traffic_excused_by(weighed.metric);
 }
 
 /// Runs the test that fits the nodes.
@@ -94,7 +97,7 @@ class Scales {
       const Evidence evidence = test(metric);
       all.push_back({std::move(metric), evidence});
     }
-    const auto best = std::ranges::max_element(all, {}, traffic_excused_by);
+    const auto best = std::ranges::max_element(all, {}, traffic_paid_by);
     for (Weighed& each : all) apply_excuses(each, *best);
     return all;
   }
@@ -127,7 +130,7 @@ class Scales {
       keep_weaker(rest, metric.net->cause);
       if (metric.is_traffic()) own.evidence.gain = std::min(own.evidence.gain, rest.gain);
     }
-    if (double growth = traffic_excused_by(best_gain); metric.is_traffic() && growth > 0) {
+    if (double growth = traffic_paid_by(best_gain); metric.is_traffic() && growth > 0) {
       if (metric.figure != nullptr && metric.figure->grows_with_run)
         growth = std::min(growth, kMostOfWholeRun);
       keep_weaker(test(metric, growth), Reason::gain);
@@ -208,7 +211,7 @@ Change change_of(const Weighed& weighed, Range range, const Terms& terms, std::u
                    .figure = metric.figure,
                    .is_lower_bound = metric.is_lower_bound,
                    .part = metric.part,
-                   .pays_for = status == Status::better ? traffic_excused_by(weighed) : 0,
+                   .pays_for = traffic_excused_by(metric),
                    .excused_in = reason == Reason::gain ? weighed.excused_in : ""};
   change.evidence.runs_to_decide =
       status == Status::undecided ? runs_to_decide(metric, reason, range.at_best) : 0;
@@ -268,8 +271,9 @@ std::vector<Change> compare_samples(const Samples& before, const Samples& now, d
 }
 
 void add_paid_traffic(const std::vector<Change>& changes, const std::string& scenario, PaidTraffic& paid) {
-  const auto gain = std::ranges::max_element(changes, {}, &Change::pays_for);
-  if (gain == changes.end() || gain->pays_for == 0) return;
+  const auto payment = [](const Change& each) { return each.status == Status::better ? each.pays_for : 0; };
+  const auto gain = std::ranges::max_element(changes, {}, payment);
+  if (gain == changes.end() || payment(*gain) == 0) return;
   for (const Change& change : changes) {
     if (!change.is_any_traffic() || change.status == Status::not_compared || !(change.now > change.before))
       continue;

@@ -183,7 +183,8 @@ std::vector<ChangeRow> red_rows(std::vector<ChangeRow> rows) {
 }
 
 std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style) {
-  constexpr std::size_t kWidestName = 18;
+  constexpr std::size_t kNarrowestName = 18;
+  constexpr std::size_t kScenarioColumn = 1;
   constexpr std::size_t kMetricColumn = 2;
   std::vector<std::vector<std::string>> lines = {{" ", "scenario", "metric", "baseline", "now", "change"}};
   for (const ChangeRow& row : rows) {
@@ -191,18 +192,28 @@ std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style
     lines.push_back({change.is_worse()      ? "✗"
                      : is_signature(change) ? "✓"
                                             : "!",
-                     cut_to(printable(row.check->result.scenario.name), kWidestName) +
-                         (row.others.empty() ? "" : fmt::format(" +{}", row.others.size())),
+                     printable(row.check->result.scenario.name),
                      printable(is_signature(change) ? change.subject : plain_name(change, false)),
                      value_cell(change, change.before, change.runs_before), new_value_cell(change),
                      short_change_cell(row)});
   }
-  std::size_t others = 0;
-  for (std::size_t column = 0; column < lines.front().size(); ++column) {
-    std::size_t widest = 0;
-    for (const auto& cells : lines) widest = std::max(widest, width(cells[column]));
-    others += 2 + (column == kMetricColumn ? 0 : widest);
+  const auto width_without = [&](std::size_t left_out) {
+    std::size_t sum = 0;
+    for (std::size_t column = 0; column < lines.front().size(); ++column) {
+      std::size_t widest = 0;
+      for (const auto& cells : lines) widest = std::max(widest, width(cells[column]));
+      sum += 2 + (column == left_out ? 0 : widest);
+    }
+    return sum;
+  };
+  // The names of scenarios are cut first, and then those of metrics.
+  const std::size_t for_scenario = style.width - std::min(style.width, width_without(kScenarioColumn));
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const std::string more = rows[i].others.empty() ? "" : fmt::format(" +{} more", rows[i].others.size());
+    std::string& name = lines[i + 1][kScenarioColumn];
+    name = cut_to(name, std::max(for_scenario, kNarrowestName + more.size()) - more.size()) + more;
   }
+  const std::size_t others = width_without(kMetricColumn);
   const std::vector<std::string>& head = lines.front();
   Table table({{"", Align::left},
                {head[1], Align::left},
@@ -214,10 +225,11 @@ std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style
     std::vector<std::string>& cells = lines[i + 1];
     cells[0] = coloured(rows[i].change->is_worse() ? verdict::Verdict::fail : verdict::Verdict::pass,
                         cells[0], style);
-    cells[kMetricColumn] = cut_to(cells[kMetricColumn], std::max(style.width, others + kWidestName) - others);
+    cells[kMetricColumn] =
+        cut_to(cells[kMetricColumn], std::max(style.width, others + kNarrowestName) - others);
     table.add(std::move(cells));
   }
-  return table.text("  ", std::max(style.width, others + kWidestName));
+  return table.text("  ", std::max(style.width, others + kNarrowestName));
 }
 
 Table change_table(const std::vector<ChangeRow>& rows, const TextStyle& style, bool is_brief) {

@@ -178,10 +178,13 @@ std::string size_of(const Change& change) {
       change.kind == MetricKind::signature)
     return fmt::format("{:+.2f} pt", 100 * (change.now - change.before));
   constexpr double kTooManyTimes = 1000;
-  return change.before <= change.now / kTooManyTimes ||
-                 std::max(change.before, change.now) >= static_cast<double>(kNever)
-             ? ""
-             : fmt::format("{:+}%", std::llround(100 * (change.now / change.before - 1)));
+  constexpr double kManyTimes = 11;
+  if (change.before <= change.now / kTooManyTimes ||
+      std::max(change.before, change.now) >= static_cast<double>(kNever))
+    return "";
+  const double factor = change.now / change.before;
+  return factor >= kManyTimes ? fmt::format("{}×", std::llround(factor))
+                              : fmt::format("{:+}%", std::llround(100 * (factor - 1)));
 }
 
 std::string change_text(const Change& change) {

@@ -26,7 +26,7 @@ std::string shown_new_value(const regression::Change& change);
 /// command expects the value of the baseline, so that the run fails and tells why.
 std::string command_for(const regression::Change& change, const std::string& show);
 
-/// Returns "-0.77 pt" or "+66%". It is empty if the two values have no such difference.
+/// Returns "-0.77 pt", "+66%" or "40×". It is empty if the two values have no such difference.
 std::string size_of(const regression::Change& change);
 
 /// Returns "commit rate: 99.8% before, 97.1% now".

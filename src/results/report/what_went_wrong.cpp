@@ -55,11 +55,11 @@ std::string slowest_version_in(const measure::Outcome& outcome, std::size_t run)
       fmt::format("version {} was published at {}, and ", slowest->version, shown_time(slowest->published));
   if (slowest->latency() != kNever)
     return text + "needed " + rounded_duration(slowest->latency()) + " to commit";
-  text += fmt::format("reached only {} of {} nodes in time", slowest->holding, slowest->required);
+  text += fmt::format("reached {} of {} nodes in time", slowest->holding, slowest->required);
   const auto most = std::ranges::max_element(slowest->taken, {}, &measure::Taken::messages);
   if (most == slowest->taken.end()) return text;
-  return fmt::format("{}. {} dropped {} to the others", text, quote(outcome.faults.at(most->fault).name),
-                     shown_count(most->messages, "message"));
+  return fmt::format("{}. {} dropped {} of its messages", text, quote(outcome.faults.at(most->fault).name),
+                     most->messages);
 }
 
 /// Returns "" if the run has nothing to add.
@@ -122,7 +122,9 @@ std::string what_went_wrong(const Check& check, const Change& change) {
       change.kind == regression::Kind::signature ? frequency_in_words(change) : growth_in_words(change);
   const std::string worst = worst_case_in_words(check, change);
   if (worst.empty()) return where + head;
-  return where + head + ": " + worst + (change.is_any_traffic() ? "" : seed);
+  const bool is_of_one_run =
+      !change.is_any_traffic() && (change.kind != regression::Kind::bound || change.figure != nullptr);
+  return where + head + ": " + worst + (is_of_one_run ? seed : "");
 }
 
 }  // namespace hearsay::report
