@@ -67,6 +67,7 @@ void Engine::finish_instant() {
     inbox_.serve(now_, [this](NodeId, Tick, const Event& message) { take_in(message); });
     remind();
   }
+  if (open_until_ != kNever) return;
   // If several nodes told the same version, the sender with the lowest id counts.
   if (learnings_.size() > 1) std::ranges::sort(learnings_);
   for (const Learning& learning : learnings_) learn(learning);
@@ -86,6 +87,7 @@ void Engine::finish_instant() {
 /// than `due`. Faults only use `due`, so a late machine changes neither what they do nor the order.
 void Engine::act(Tick due) {
   reminder_ = kNever;
+  if (due >= open_until_) open_until_ = kNever;
   if (events_ != nullptr && due > acted_)
     network_.faults().for_each_window_change(due, [this](measure::Event event) {
       event.at = now_;
@@ -112,7 +114,8 @@ void Engine::acted(Tick due) {
 void Engine::remind() {
   const faults::Layer& faults = network_.faults();
   const Tick window = events_ != nullptr ? faults.next_window(acted_) : kNever;
-  const Tick next = std::min({faults.next_action(), faults.holds().next(), inbox_.next(), heal_, window});
+  const Tick next =
+      std::min({faults.next_action(), faults.holds().next(), inbox_.next(), heal_, window, open_until_});
   if (next >= reminder_) return;
   reminder_ = next;
   queue_.push({.at = next, .kind = Event::Kind::faults});
@@ -199,11 +202,14 @@ bool Engine::is_over(Slot version) {
 }
 
 void Engine::end_versions() {
+  if (open_until_ != kNever) return;
   if (!ledger_.state().empty())
     for (const Slot version : ledger_.commit_overtaken(now_)) maybe_over_.push_back(version);
   for (const Slot version : maybe_over_) {
     if (!Payloads::is_version(version) || ledger_.settled(version) || !is_over(version)) continue;
     ledger_.settle(version, now_);
+    if (const measure::VersionRecord& record = ledger_.record(version); record.end == measure::End::lost)
+      observer_.lost(ledger_.version(version), record.holding, record.required);
     network_.faults().settled(version);
     if (has_sockets_ || has_node_timers_ || !writers_.empty()) continue;  // nodes may still learn it
     ledger_.release(version, network_.faults().may_kill());

@@ -261,8 +261,9 @@ class Engine final : private faults::NodeControl {
   Queue queue_;
   Tick now_ = 0;
   Tick end_;
-  Tick reminder_ = kNever;  // when the next event for faults is due
-  Tick acted_ = -1;         // when the last event for faults was due
+  Tick reminder_ = kNever;    // when the next event for faults is due
+  Tick open_until_ = kNever;  // until then, the present instant does not finish: see resume
+  Tick acted_ = -1;           // when the last event for faults was due
 
   std::unique_ptr<protocol::Protocol> protocol_;
   bool has_node_timers_ = false;  // nodes have timers for kNoVersion: they may exchange versions at any time

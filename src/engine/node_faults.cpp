@@ -69,11 +69,14 @@ void Engine::pause(NodeId node) {
   attention_changed(node);
 }
 
-/// All timers that expired during the pause ring now.
+/// In one instant, the node answers all its waiting messages by what it knew before, learns from them, and
+/// rings the timers that expired during the pause. With sockets, the world has those messages. So the instant
+/// stays open until the next event for faults, before which the world delivers them.
 void Engine::resume(NodeId node) {
   nodes_.resume(node);
   if (nodes_.is_paused(node)) return;
   attention_changed(node);
+  if (has_sockets_) open_until_ = now_ + 1;
   for (const Event& timer : std::exchange(paused_timers_[node], {})) rung_timers_.push_back(timer);
 }
 

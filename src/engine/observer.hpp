@@ -39,6 +39,9 @@ class Observer : public measure::Memory {
   /// A node learned the version at `at`; now `holders` nodes hold it. `commits`: this learning committed it.
   virtual void learned(Version, Tick /*at*/, NodeId /*holders*/, bool /*commits*/) {}
 
+  /// The version can no longer commit in time. `holding` of the `required` nodes have it.
+  virtual void lost(Version, NodeId /*holding*/, NodeId /*required*/) {}
+
   /// Called several times a second.
   virtual void progress(const Progress&) {}
 

@@ -9,7 +9,8 @@ enum class Method {
   second = 2,  ///< coverage counted nodes when a version settled; a seed gave programs other runs
   third = 3,   ///< for programs, a later kill took commits back, and writes fell in step with their timers
   fourth = 4,  ///< live latencies held the lag of the machine; a run ended before restarted nodes caught up
-  fifth = 5,   ///< a restarted node owed fewer writes, and a write that it logged again was no repair
+  fifth = 5,   ///< a restarted node owed fewer writes, and a write that it logged again was no repair; over
+               ///< HTTP, a paused node resumed in another order
   present = 6,
 };
 

@@ -97,8 +97,15 @@ void compare_keys(Block& before, const CheckTerms& terms, Comparison& work) {
       value = work.keys.at(key);
   tell_changes(before, terms.program, work);
   const bool loses = std::ranges::min(before.figures.committed) < before.figures.versions;
-  regression::keep_comparable(before.figures, {before.method, !work.scenario.programs.command.empty(),
-                                               regression::kills_nodes(before.keys), loses});
+  const regression::Measuring measuring = {
+      before.method, !work.scenario.programs.command.empty(),
+      regression::has_effect(before.keys, scenario::Effect::stops), loses,
+      before.world == "live" && regression::has_effect(before.keys, scenario::Effect::pauses)};
+  regression::keep_comparable(before.figures, measuring);
+  if (regression::has_earlier_resume(measuring))
+    work.gaps.push_back(fmt::format(
+        "in that earlier release, a pause led to fewer messages over HTTP, so they are not compared{}",
+        work.against ? "" : "; --update renews the baseline"));
 }
 
 void attach(Block before, const CheckTerms& terms, Comparison& work) {

@@ -36,8 +36,11 @@ regression::Samples comparable_figures(const report::Row& one, const report::Row
     const report::Row& older = one.method < other.method ? one : other;
     const scenario::Scenario& scenario = older.result.scenario;
     const bool loses = measure::summarize(older.result.outcome).lost > 0;
-    regression::keep_comparable(before, {older.method, !scenario.programs.command.empty(),
-                                         regression::kills_nodes(regression::rules_of(scenario)), loses});
+    const regression::Keys rules = regression::rules_of(scenario);
+    regression::keep_comparable(
+        before, {older.method, !scenario.programs.command.empty(),
+                 regression::has_effect(rules, scenario::Effect::stops), loses,
+                 older.result.outcome.lag && regression::has_effect(rules, scenario::Effect::pauses)});
   }
   return before;
 }

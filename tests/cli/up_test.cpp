@@ -56,6 +56,13 @@ TEST(Up, SaysWhatFaultsDo) {
   EXPECT_EQ(interrupt(up).exit_code, 0);
 }
 
+TEST(Up, NamesALostVersion) {
+  const Folder folder;
+  Process up({"up", "--start-port", "0", "--interval", "100ms", "--set", "gossip.interval=10ms", "--fanout",
+              "6", folder.write("it.toml", "fault = [{ kind = 'drop', probability = 1, to = 1 }]")});
+  up.wait_for("Lost version 1 → count = 5 of 6\n");
+}
+
 // These nodes should send 36 million requests a second. No machine keeps up with that.
 TEST(Up, SaysWhenTheMachineFallsBehind) {
   Process up({"up", "--start-port", "0", "--nodes", "12", "--interval", "100ms", "--set",

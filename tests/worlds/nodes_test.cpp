@@ -72,5 +72,17 @@ INSTANTIATE_TEST_SUITE_P(
         NodeCase{"slow", "nodes = [2, \"5..7\"]\ndelay = \"1ms..5ms\"\nfor = \"150ms\"", true}),
     [](const auto& each) { return each.param.kind; });
 
+TEST(APausedNode, ResumesAlikeInBothWorlds) {
+  const scenario::Scenario scenario = testing::written(R"(
+cluster.nodes = 6
+network.latency = "3ms"
+gossip = { protocol = "rumor", interval = "40ms" }
+publish = { versions = 8, interval = "25ms", deadline = "1s" }
+fault = [{ kind = "pause", nodes = [2, 4], at = "5ms", for = "300ms" }])");
+  engine::Observer observer;
+  const auto simulated = static_cast<double>(sim::run(scenario, observer).messages.sent);
+  EXPECT_NEAR(static_cast<double>(live::run(scenario, observer).messages.sent), simulated, 0.03 * simulated);
+}
+
 }  // namespace
 }  // namespace hearsay

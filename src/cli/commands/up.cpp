@@ -70,6 +70,9 @@ class Printer final : public engine::Observer, private measure::EventSink {
     say(commits ? fmt::format("Committed version {} → count = {}\n", version, holders)
                 : fmt::format("Received for {} → count = {}\n", version, holders));
   }
+  void lost(Version version, NodeId holding, NodeId required) override {
+    say(fmt::format("Lost version {} → count = {} of {}\n", version, holding, required));
+  }
   void progress(const engine::Progress& progress) override {
     warn_of_lag(progress.lag);
     if (progress.published < kMaxVersions || full_) return;

@@ -54,6 +54,10 @@ std::vector<std::string> other_origins(store::Store& store, const std::string& p
       lines.back() +=
           " For built-in nodes, its live latencies may hold the machine's lag, and its coverage after a "
           "restart may be lower.";
+    if (method == measure::Method::fifth)
+      lines.back() +=
+          " Its restarted servers owed fewer writes, and its paused built-in nodes sent fewer messages over "
+          "HTTP.";
   }
   return lines;
 }

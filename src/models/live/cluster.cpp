@@ -130,7 +130,8 @@ bool Cluster::must_wait(std::span<const engine::Event> events) const {
   return clock_waits_ && std::ranges::any_of(events, [this](const engine::Event& event) {
            if (event.kind == EventKind::timer)
              return engine_.timers_depend_on_messages() && client_.oldest_due(event.node) < event.at;
-           return event.kind == EventKind::faults && client_.oldest_due() < event.at;
+           return event.kind == EventKind::faults &&
+                  std::min(client_.oldest_due(), deferred_.next()) < event.at;
          });
 }
 

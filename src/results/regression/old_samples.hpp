@@ -11,10 +11,16 @@ namespace hearsay::regression {
 /// How figures were measured.
 struct Measuring {
   measure::Method method;
-  bool of_programs;  ///< nodes ran the user's own program
-  bool kills;        ///< a fault took nodes down
-  bool loses;        ///< a version was lost, so nodes may have learned it after its deadline
+  bool of_programs;          ///< nodes ran the user's own program
+  bool kills;                ///< a fault took nodes down
+  bool loses;                ///< a version was lost, so nodes may have learned it after its deadline
+  bool pauses_live = false;  ///< a fault paused built-in nodes that use HTTP
 };
+
+/// Whether paused nodes resumed in another order than today, so that the nodes sent fewer messages.
+inline bool has_earlier_resume(const Measuring& measuring) {
+  return measuring.pauses_live && !measuring.of_programs && measuring.method < measure::Method::present;
+}
 
 /// Removes the rows that had another meaning than today.
 void keep_comparable(Samples& figures, const Measuring& measuring);

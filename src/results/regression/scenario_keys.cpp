@@ -61,9 +61,9 @@ bool same_node_faults(const Keys& before, const scenario::Scenario& now) {
   return node_faults(before) == node_faults(rules_of(now));
 }
 
-bool kills_nodes(const Keys& keys) {
-  return std::ranges::any_of(node_faults(keys), [](const Keys& fault) {
-    return kind_of_fault(fault.at("kind"))->known.effect == scenario::Effect::stops;
+bool has_effect(const Keys& keys, scenario::Effect effect) {
+  return std::ranges::any_of(node_faults(keys), [effect](const Keys& fault) {
+    return kind_of_fault(fault.at("kind"))->known.effect == effect;
   });
 }
 

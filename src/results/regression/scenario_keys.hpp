@@ -18,8 +18,8 @@ Keys rules_of(const scenario::Scenario& scenario);
 /// Whether the faults on nodes are the same as before, apart from their names.
 bool same_node_faults(const Keys& before, const scenario::Scenario& now);
 
-/// Whether one of the faults in `keys` takes nodes down.
-bool kills_nodes(const Keys& keys);
+/// Whether one of the faults on nodes in `keys` has this effect.
+bool has_effect(const Keys& keys, scenario::Effect effect);
 
 /// Whether the faults and the requests of two scenarios are the same. The program itself may differ.
 bool asks_the_same(Keys before, Keys now);
