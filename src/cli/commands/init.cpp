@@ -51,9 +51,9 @@ commit = "all"                 # or "alive": nodes that are down do not count
 # edge = ["0..3", 7]
 # victims = {{ count = 2 }}      # two random nodes, the same ones everywhere
 
-# [network]
-# latency = "1ms..5ms"         # or "5ms", or
-#                              # {{ distribution = "lognormal", mean = "20ms" }}
+[network]
+latency = "1ms..5ms"           # or "5ms", or
+                               # {{ distribution = "lognormal", mean = "20ms" }}
 
 {2}
 [publish]
@@ -192,6 +192,18 @@ void init_standard_suite(const InitOptions& options) {
     throw InputError(
         "--with standard cannot be combined with --from; `check --against` compares two releases");
   const std::string command = checked_command(options.node);
+  if (const std::string file = description_named_by(command); lower_case(file).ends_with(".toml")) {
+    const scenario::Scenario scenario = load({file}, options.subject.set).front();
+    if (scenario.programs.command.empty()) {
+      if (!options.subject.options().empty() || !options.subject.set.empty() || options.subject.crash)
+        throw InputError(
+            fmt::format("the suite for built-in nodes follows {}, so --set, --nodes, --workload and --crash "
+                        "do not apply; write the keys into that file",
+                        printable(file)));
+      return write_builtin_suite(file, scenario, folder,
+                                 options.seed == 1 ? std::nullopt : std::optional(options.seed));
+    }
+  }
   const std::optional<Probed> probed = probe_subject(command, options.subject);
   if (!probed) throw runner::Interrupted();
   TestFiles(command, probed->subject).write_standard_suite(folder, options.seed);
@@ -249,9 +261,10 @@ void add_init(CLI::App& app, int&) {
   std::vector<std::string> rows = {kStandard};
   for (const questions::TestEntry& test : questions::all_tests()) rows.emplace_back(test.name);
   command
-      .add_option("--with", options->row,
-                  "Which test to write, such as partition; `list tests` shows all. With standard, "
-                  "write a folder of scenarios for `check`")
+      .add_option(
+          "--with", options->row,
+          "Which test to write, such as partition; `list tests` shows all. With standard, "
+          "write a folder of scenarios for `check`; --node may then name a scenario of built-in nodes")
       ->type_name("TEST")
       ->transform(CLI::IsMember(rows,
                                 [](std::string name) {

@@ -17,6 +17,7 @@
 #include "cli/print.hpp"
 #include "cli/try/described.hpp"
 #include "questions/extension.hpp"
+#include "questions/tests/builtin_suite.hpp"
 #include "questions/tests/list.hpp"
 #include "questions/tests/standard.hpp"
 #include "questions/tests/suite_cost.hpp"
@@ -95,6 +96,15 @@ std::string sentences_on_cost(const questions::SuiteCost& cost) {
         R"( Polling is most of that. Raise {}, which makes the measured times coarser, or follow the "log" instead.)",
         fmt::join(polls, " and "));
   return report::wrapped(text, 0, columns_of(1)) + '\n';
+}
+
+std::string next_steps(std::uint64_t scenarios, const std::filesystem::path& folder) {
+  return fmt::format(
+      "created {0} in {1}. Measure the baseline, and commit the folder:\n  {2} --update\nThen "
+      "check each change:\n  {2}\n",
+      shown_count(scenarios, "scenario"), printable(folder.string()),
+      printable(fmt::format("{} check {} --baseline {}", program_name(), shell_file(folder),
+                            shell_file(folder / "baseline.json"))));
 }
 
 /// Removes the files and folders that it has made, unless they are kept.
@@ -196,12 +206,33 @@ void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::u
   print(overview_of(suite));
   if (written == 0) throw CannotRun("no scenario applies to this program, so nothing was written");
   print(sentences_on_cost(meter.cost_of(written)));
-  print(
-      fmt::format("created {0} in {1}. Measure the baseline, and commit the folder:\n  {2} --update\nThen "
-                  "check each change:\n  {2}\n",
-                  shown_count(written, "scenario"), printable(folder.string()),
-                  printable(fmt::format("{} check {} --baseline {}", program_name(), shell_file(folder),
-                                        shell_file(folder / "baseline.json")))));
+  print(next_steps(written, folder));
+}
+
+void write_builtin_suite(const std::string& description, const scenario::Scenario& scenario,
+                         const std::filesystem::path& folder, std::optional<std::uint64_t> seed) {
+  const std::vector<questions::SuiteFile> suite = questions::builtin_suite(scenario);
+  for (const questions::SuiteFile& file : suite) NewFiles::need_free(folder / file.name);
+  NewFiles files;
+  files.make_folder(folder);
+  report::Table table({{"", report::Align::left}, {"", report::Align::left}, {"", report::Align::left}});
+  std::vector<std::string> written;
+  for (const questions::SuiteFile& file : suite) {
+    const bool fits = file.why_not.empty();
+    table.add({fits ? "✓" : "-", file.name,
+               fits ? file.purpose.substr(0, file.purpose.find('.')) : "left out: " + file.why_not});
+    if (!fits) continue;
+    const std::filesystem::path path = folder / file.name;
+    const bool is_calm = file.name == questions::kCalmFile;
+    files.write(
+        path, as_comment(file.purpose) +
+                  (is_calm ? line_of_extends(description, path) : line_of_extends(questions::kCalmFile, "")) +
+                  (is_calm && seed ? fmt::format("seed = {}\n", *seed) : "") + file.keys);
+    written.push_back(path.string());
+  }
+  load(written, std::vector<std::string>());  // If a file is refused, none is kept.
+  files.keep();
+  print(table.text("  ", columns_of(1)) + '\n' + next_steps(written.size(), folder));
 }
 
 }  // namespace hearsay::cli

@@ -28,4 +28,9 @@ class TestFiles {
   std::optional<scenario::Scenario> description_;
 };
 
+/// Writes the standard suite for `scenario`, which has built-in nodes and is in the file `description`. It
+/// replaces no file, and writes all files or none.
+void write_builtin_suite(const std::string& description, const scenario::Scenario& scenario,
+                         const std::filesystem::path& folder, std::optional<std::uint64_t> seed);
+
 }  // namespace hearsay::cli
