@@ -6,11 +6,21 @@
 
 #include "questions/standing.hpp"
 #include "results/regression/unpaired_test.hpp"
+#include "results/report/choice.hpp"
 #include "results/verdict/verdict.hpp"
 #include "runner/runs_at_once.hpp"
 
 namespace hearsay::questions {
 namespace {
+
+/// Whether more runs may show if a setting meets its bounds.
+bool has_open_bound(const Variant& row, const verdict::Judgement& judgement) {
+  return std::ranges::any_of(row.settings, report::is_setting_key, &Setting::key) &&
+         judgement.verdict == verdict::Verdict::inconclusive &&
+         std::ranges::any_of(judgement.expectations, [](const verdict::Judged& each) {
+           return each.severity == scenario::Severity::fail && each.runs_to_decide > 0;
+         });
+}
 
 class ComparedRows {
  public:
@@ -140,7 +150,9 @@ class ComparedRows {
     set_against(comparison, plan.reference, plan.error);
     std::vector<std::size_t> open;
     for (std::size_t i = 0; i < rows_.size(); ++i)
-      if (needs_more_runs(comparison, comparison.rows[i], comparison.rows[plan.reference])) open.push_back(i);
+      if (needs_more_runs(comparison, comparison.rows[i], comparison.rows[plan.reference]) ||
+          (!plan.has_gate && has_open_bound(rows_[i], comparison.rows[i].result.judgement)))
+        open.push_back(i);
     return open;
   }
 

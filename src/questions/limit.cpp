@@ -464,13 +464,15 @@ report::Limit search_limit(runner::Runner& runner, const std::string& key, const
                          .seed = scenario.seed,
                          .nodes = scenario.cluster.nodes,
                          .key = key,
-                         .until = options.until};
+                         .until = options.until,
+                         .of_programs = !scenario.programs.command.empty()};
 
   if (!condition_of(options.until, scenario).is_rate()) {
     search_runs(runner, rows, options, listener, limit);
     explain_faults(rows, limit);
     return limit;
   }
+  limit.goal = verdict::goal_of(condition_of(options.until, scenario));
   runner::WorkPlan plan(listener, 2, runner::Estimate::at_most);
   plan.finish(1);  // Only the answer shows whether a search with the next fanout follows.
   LimitSearch search(runner, plan, 0, rows, options, kNear);

@@ -5,9 +5,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cmath>
 #include <string>
 #include <vector>
 
+#include "results/report/slide_scale.hpp"
 #include "tests/report/results.hpp"
 
 namespace hearsay::report {
@@ -35,15 +37,18 @@ TEST(Slide, SaysWhatWasSeenAtBothEnds) {
   EXPECT_EQ(slide.headline, "100% of versions reach all nodes at a loss of 0%; 40% do at 60%");
   ASSERT_EQ(slide.lines.size(), 1U);
   EXPECT_EQ(slide.lines[0].points[1].x, 0.3);
-  EXPECT_LT(slide.lines[0].points[1].interval.low, 0.9);
+  EXPECT_LT(slide.lines[0].points[1].values[0]->interval->low, 0.9);
 }
 
 TEST(Slide, ShowsTheLatencyAndNamesTheScenario) {
   const Slide slide = slide_of(Comparison{{at_loss("0%", 10), at_loss("30%", 9), at_loss("60%", 4)}});
   const std::vector<Slide::Point>& points = slide.lines[0].points;
-  EXPECT_EQ(points[0].p99, 1);
-  EXPECT_EQ(points[1].p50, 1);
-  EXPECT_FALSE(points[1].p99 || points[2].p50) << "these fall on lost versions";
+  ASSERT_EQ(slide.panels.size(), 4U);
+  EXPECT_EQ(slide.panels[2].title, "commit latency, p99");
+  EXPECT_EQ(slide.panels[3].title, "cost: messages per version");
+  EXPECT_EQ(points[0].values[2]->value, 1);
+  EXPECT_EQ(points[1].values[1]->value, 1);
+  EXPECT_EQ(points[1].values[2]->value, INFINITY) << "it falls on a lost version";
   EXPECT_THAT(to_svg(slide),
               AllOf(HasSubstr(">commit latency"), HasSubstr(">thirty percent loss, 50 nodes<")));
 }
@@ -83,6 +88,13 @@ TEST(Slide, SaysWhatTheNextFanoutGainsAndCosts) {
       HasSubstr("With fanout 4 the rate is 80 points higher at a loss of 60%, for 33% more messages."));
 }
 
+TEST(Slide, ShowsHalfAPointNearAllBesideALowRate) {
+  const Slide slide = slide_of(Comparison{{at_loss("0%", 10), at_loss("60%", 1)}});
+  const ValueScale scale(slide, 0);
+  EXPECT_GT(scale.height_of(1) - scale.height_of(0.995), 0.25);
+  EXPECT_EQ(scale.height_of(0), 0);
+}
+
 /// Values that are not numbers are shown side by side.
 TEST(Slide, TakesAnyValues) {
   const Slide slide = slide_of(Comparison{{at_loss("0", 10), at_loss("a & <b>", 1), at_loss("7", 2)}});
@@ -98,6 +110,7 @@ Limit limit_of(std::vector<LimitRow> rows) {
   limit.nodes = 50;
   limit.key = "fault.loss.probability";
   limit.until = "commit_rate >= 99%";
+  limit.goal = verdict::Goal{.bound = 0.99};
   limit.rows = std::move(rows);
   return limit;
 }

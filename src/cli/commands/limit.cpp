@@ -53,8 +53,7 @@ bool takes(const LimitOptions& options, const Setting& setting) {
 std::string what_would_help(const report::Limit& limit, const LimitOptions& options) {
   const auto holds = [](const report::LimitRow& row) { return row.verdict != verdict::Verdict::fail; };
   const auto lost = [](const report::LimitRow& row) { return row.versions - row.committed; };
-  const bool is_of_latency = limit.until.find("latency") != std::string::npos;
-  const bool is_late = is_of_latency || limit.until.find("within") != std::string::npos;
+  const bool is_late = !report::time_limit_of(limit).empty();
   if (limit.interrupted || limit.of_runs || is_late || std::ranges::any_of(limit.rows, holds)) return "";
   const report::LimitRow& best = *std::ranges::min_element(limit.rows, {}, [&](const report::LimitRow& row) {
     return static_cast<double>(lost(row)) / static_cast<double>(std::max<std::uint64_t>(row.versions, 1));

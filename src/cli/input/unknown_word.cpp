@@ -120,7 +120,11 @@ std::string unknown_option(const Named& named, const std::string& word) {
   std::ranges::replace(bare, '-', '_');
   const std::string_view key = scenario::full_key(bare);
   if (!key.empty() && named.command.get_option_no_throw("--set") != nullptr)
-    hint = fmt::format("write --set {}=VALUE", key);
+    hint = offers_option(named.command, "--until")
+               ? fmt::format("write --vary {0}=LOW..HIGH, or --set {0}=VALUE", key)
+           : offers_option(named.command, "--vary")
+               ? fmt::format("write --vary {0}=A,B,C, or --set {0}=VALUE", key)
+               : fmt::format("write --set {}=VALUE", key);
   return fmt::format("{}: there is no option {}; {}", named.name, quote(name), hint);
 }
 

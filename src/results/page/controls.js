@@ -39,6 +39,8 @@ function ruleRow(run, fault) {
   const verb = fault.kind === 'partition' ? 'Heal' : 'End';
   const end = button(`end-${place}`, verb, () => ask('DELETE', path), `${verb} ${fault.name}`);
   const name = make('span', {}, faultName(run, fault), ` ${fault.kind === fault.name ? '' : fault.kind}`);
+  if (fault.kind === 'partition' && String(fault.parameters.between) === String(halves(run.nodes)))
+    return make('div', { class: 'control' }, name, end, initiatorNote());
   if (fault.parameters.probability === undefined) return make('div', { class: 'control' }, name, end);
   const [output, slider] = chanceSlider(
     place,
@@ -107,8 +109,10 @@ const button = (id, text, act, label = text) =>
 function cutRow(run) {
   const rule = { name: freeName(run, 'split'), kind: 'partition', between: halves(run.nodes) };
   const cut = () => ask('POST', '/faults', rule);
-  return make('div', { class: 'control' }, 'No partition', button('cut', 'Cut in two', cut));
+  return make('div', { class: 'control' }, 'No partition', button('cut', 'Cut in two', cut), initiatorNote());
 }
+
+const initiatorNote = () => make('small', {}, 'The initiator stays connected to both sides.');
 
 /** @param {Run} run */
 function nodeRow(run) {

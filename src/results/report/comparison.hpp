@@ -73,7 +73,7 @@ std::string to_text(const Comparison& comparison, const WriteContext& context);
 
 /// An array of result objects, each with its `settings`, `reference` (whether it is that), `versus_reference`
 /// (null for the reference itself, and where that has not been measured), `theory` (null where it is not
-/// known) and `winner`.
+/// known), `winner`, `bounds` (null if the scenario states none) and `cheapest`.
 std::string to_json(const Comparison& comparison, const Conclusion& conclusion);
 
 /// One row per setting, under a header line (RFC 4180): scenario, the keys that vary, world, runs, versions,
@@ -83,7 +83,8 @@ std::string to_json(const Comparison& comparison, const Conclusion& conclusion);
 /// request_loss, dropping_faults and failing_runs.
 std::string to_csv(const Comparison& comparison);
 
-/// The conclusion, and the terminal's table without its plot. With details, the table has all columns.
+/// The conclusion, the choice and a table that does not depend on the terminal. With details, it has all
+/// columns.
 std::string to_markdown(const Comparison& comparison, const WriteContext& context);
 
 /// A format that `hearsay compare --NAME FILE` writes.

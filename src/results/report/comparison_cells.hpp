@@ -1,6 +1,6 @@
 #pragma once
 
-// The cells of a comparison, which text and Markdown share.
+// Names and values of the rows of a comparison, which all formats share.
 
 #include <optional>
 #include <string>
@@ -24,10 +24,6 @@ std::optional<double> number_of(const std::string& value);
 
 /// The name of the row's scenario; its file if another file has a scenario of the same name.
 std::string scenario_of(const Comparison& comparison, const Row& row);
-
-/// The columns, and the cells of each row.
-std::vector<Table::Column> columns(const Comparison& comparison, const LossLegend& loss);
-std::vector<std::vector<std::string>> cells(const Comparison& comparison, const LossLegend& loss);
 
 /// The number of runs in which an expectation fails. Warnings and expectations on rates do not count.
 std::uint64_t count_failing_runs(const Result& result);

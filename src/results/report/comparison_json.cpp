@@ -1,5 +1,6 @@
 #include <nlohmann/json.hpp>
 
+#include "results/report/choice.hpp"
 #include "results/report/comparison.hpp"
 #include "results/report/comparison_cells.hpp"
 #include "results/report/figures.hpp"
@@ -51,7 +52,12 @@ Json object(const Comparison& comparison, const Row& row) {
 
 std::string to_json(const Comparison& comparison, const Conclusion& conclusion) {
   Json all = array_of(comparison.rows, [&](const Row& row) { return object(comparison, row); });
-  for (std::size_t i = 0; i < all.size(); ++i) all[i]["notes"] = notes_array(conclusion, i);
+  const Choice choice = choice_of(comparison);
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    all[i]["bounds"] = choice.rows.empty() ? Json() : Json(to_string(choice.rows[i].fit));
+    all[i]["cheapest"] = !choice.rows.empty() && choice.rows[i].is_cheapest;
+    all[i]["notes"] = notes_array(conclusion, i);
+  }
   return json_text(with_errors(std::move(all), comparison.missing));
 }
 

@@ -4,11 +4,12 @@
 #include <algorithm>
 #include <cmath>
 #include <ranges>
-#include <set>
 
 #include "base/shown.hpp"
+#include "results/report/bounds.hpp"
 #include "results/report/comparison.hpp"
 #include "results/report/comparison_cells.hpp"
+#include "results/report/comparison_columns.hpp"
 #include "results/report/markdown.hpp"
 #include "results/report/notes_text.hpp"
 #include "results/report/table.hpp"
@@ -40,26 +41,42 @@ std::string in_colour(const Row& row, const std::string& text, const TextStyle& 
                   text, style);
 }
 
-/// Returns the table with the widest plot that fits, and the index of the plot's column.
-std::pair<Table, std::size_t> table_with_plot(const Comparison& comparison, const LossLegend& loss,
-                                              const TextStyle& style) {
-  const bool has_plot = has_versions(comparison);
-  const std::vector<std::vector<std::string>> lines = cells(comparison, loss);
+Table table_of(const std::vector<ComparisonColumn>& columns) {
+  std::vector<Table::Column> heads;
+  heads.reserve(columns.size());
+  for (const ComparisonColumn& column : columns) heads.push_back(column.head);
+  Table table(heads);
+  for (std::size_t row = 0; row < columns.back().cells.size(); ++row) {
+    std::vector<std::string> cells;
+    cells.reserve(columns.size());
+    for (const ComparisonColumn& column : columns) cells.push_back(column.cells[row]);
+    table.add(std::move(cells));
+  }
+  return table;
+}
+
+/// Returns the table with the widest plot that fits.
+Table table_with_plot(const Comparison& comparison, std::vector<ComparisonColumn> columns,
+                      const TextStyle& style) {
+  for (std::size_t i = 0; i < comparison.rows.size(); ++i)
+    columns.back().cells[i] = in_colour(comparison.rows[i], columns.back().cells[i], style);
+  if (!has_versions(comparison)) return table_of(columns);
+  const std::size_t index = columns.size() - 1;
+  columns.emplace(columns.end() - 1);
   for (std::size_t part = 1;; ++part) {
     const std::size_t steps = kPlotSteps / part;
-    std::vector<Table::Column> all = columns(comparison, loss);
-    const std::size_t column = all.size() - 1;
-    all.insert(all.end() - 1, {fmt::format("0%{:>{}}", "100%", steps - 1), Align::left,
-                               figures_in(comparison).empty() ? 3 : 7});
-    Table table(all);
-    for (std::size_t i = 0; i < lines.size(); ++i) {
-      std::vector<std::string> line = lines[i];
-      line.back() = in_colour(comparison.rows[i], line.back(), style);
-      line.insert(line.end() - 1, has_plot ? plot(comparison.rows[i], steps) : "-");
-      table.add(std::move(line));
-    }
-    if (part == 3 || table.columns_within(style.width).contains(column)) return {table, column};
+    columns[index] = {
+        {fmt::format("0%{:>{}}", "100%", steps - 1), Align::left, figures_in(comparison).empty() ? 3 : 7}};
+    for (const Row& row : comparison.rows) columns[index].cells.push_back(plot(row, steps));
+    Table table = table_of(columns);
+    if (part == 3 || table.columns_within(style.width).contains(index)) return table;
   }
+}
+
+std::vector<std::string> sentences_of(const Choice& choice) {
+  std::vector<std::string> all = choice.reaches;
+  all.insert(all.end(), choice.sentences.begin(), choice.sentences.end());
+  return all;
 }
 
 std::string legend_of_table(const Comparison& comparison, bool has_details, bool has_intervals) {
@@ -84,8 +101,13 @@ std::string to_text(const Comparison& comparison, const WriteContext& context) {
   const TextStyle& style = context.style;
   const Notes& notes = context.conclusion.notes;
   const LossLegend loss = loss_legend(comparison);
-  const std::string table = table_with_plot(comparison, loss, style).first.text("", style.width);
-  return '\n' + table + '\n' + (notes.empty() ? "" : text_of_notes(notes, style) + '\n') + loss.text(style) +
+  const Choice choice = choice_of(comparison);
+  const std::string table =
+      table_with_plot(comparison, columns_of(comparison, loss, choice), style).text("", style.width);
+  std::string answer;
+  for (const std::string& sentence : sentences_of(choice)) answer += wrapped(sentence, 2, style.width) + '\n';
+  return '\n' + table + '\n' + (answer.empty() ? "" : answer + '\n') +
+         (notes.empty() ? "" : text_of_notes(notes, style) + '\n') + loss.text(style) +
          legend_of_table(comparison, style.has_details, table.find("  interval") != std::string::npos) +
          steps_for_notes(notes, style);
 }
@@ -112,12 +134,24 @@ std::string counts_in_words(const Comparison& comparison) {
 
 std::string to_markdown(const Comparison& comparison, const WriteContext& context) {
   const bool has_details = context.style.has_details;
-  const TextStyle style = {.width = has_details ? std::string::npos : context.style.width};
   const LossLegend loss = loss_legend(comparison);
-  const auto [table, column_of_plot] = table_with_plot(comparison, loss, style);
-  std::set<std::size_t> shown = table.columns_within(style.width);
-  shown.erase(column_of_plot);
-  return markdown_of(context.conclusion) + '\n' + table.markdown(shown) + loss.markdown() + '\n' +
+  const Choice choice = choice_of(comparison);
+  std::vector<ComparisonColumn> columns = columns_of(comparison, loss, choice);
+  if (!has_details)
+    std::erase_if(columns, [](const ComparisonColumn& column) { return column.head.rank >= kRankOfDetails; });
+  std::string answer;
+  for (const std::string& sentence : sentences_of(choice)) answer += "- " + markdown_text(sentence) + '\n';
+  std::vector<std::string> bounds;
+  for (const Row& row : comparison.rows)
+    for (const scenario::Expectation& expectation : row.result.scenario.expectations)
+      if (is_stated_bound(expectation) && std::ranges::count(bounds, expectation.that) == 0)
+        bounds.push_back(expectation.that);
+  if (!bounds.empty())
+    answer =
+        fmt::format("Bounds: {}.\n\n{}\n", markdown_text(fmt::format("{}", fmt::join(bounds, "; "))), answer);
+  const Table table = table_of(columns);
+  return markdown_of(context.conclusion) + '\n' + answer +
+         table.markdown(table.columns_within(std::string::npos)) + loss.markdown() + '\n' +
          legend_of_table(comparison, has_details, has_details);
 }
 

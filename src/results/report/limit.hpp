@@ -10,6 +10,7 @@
 
 #include "results/report/loss_words.hpp"
 #include "results/report/report.hpp"
+#include "results/verdict/demand.hpp"
 #include "results/verdict/stretches.hpp"
 #include "results/verdict/verdict.hpp"
 
@@ -60,7 +61,12 @@ struct Limit {
   bool of_runs = false;        ///< the condition is about single runs: it holds at a value if it held in each
   bool varies_loss = false;    ///< `key` is the probability of a fault that drops.
   LossLegend loss = {};
+  std::optional<verdict::Goal> goal = {};  ///< What a condition on a rate demands.
+  bool of_programs = false;
 };
+
+/// Returns "within 150ms", if only the commits within a time count. Otherwise it is empty.
+std::string time_limit_of(const Limit& limit);
 
 Conclusion conclude(const Limit& limit);
 

@@ -166,6 +166,12 @@ bool helps_not(const Limit& limit) {
 
 }  // namespace
 
+std::string time_limit_of(const Limit& limit) {
+  if (!limit.goal || limit.goal->within == kNever - 1) return "";
+  return limit.goal->less_than ? "in less than " + format_duration(limit.goal->within + 1)
+                               : "within " + format_duration(limit.goal->within);
+}
+
 std::string next_answer(const Limit& limit) {
   if (!limit.next) return "";
   if (helps_not(limit))
@@ -206,8 +212,11 @@ std::string to_text(const Limit& limit, const WriteContext& context) {
   if (limit.of_runs) return table_of_runs(limit, style) + on_loss + "\n" + paragraph(answer(limit)) + notes;
   const bool all_entered =
       std::ranges::all_of(limit.rows, [](const LimitRow& row) { return row.never_entered == 0; });
+  const std::string time = time_limit_of(limit);
   std::vector<Table::Column> columns = {
-      {"runs", Align::right}, {"committed", Align::right, 1}, {"rate", Align::right}};
+      {"runs", Align::right},
+      {time.empty() ? "committed" : "committed " + time, Align::right, time.empty() ? 1 : 0},
+      {"rate", Align::right}};
   if (!all_entered) columns.push_back({"reached no node", Align::right});
   columns.push_back({"", Align::left});
   Table table(limit_columns(limit, columns));

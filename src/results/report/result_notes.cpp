@@ -12,6 +12,7 @@
 #include "programs/checks/kinds.hpp"
 #include "programs/checks/signature.hpp"
 #include "results/regression/samples.hpp"
+#include "results/report/bounds.hpp"
 #include "results/report/report.hpp"
 #include "results/report/result_tables.hpp"
 #include "results/verdict/caveats.hpp"
@@ -51,7 +52,9 @@ Notes notes_of_expectations(const Result& result) {
                    .topic = in_full(judged) + (fails ? fmt::format("{}", fmt::join(metrics, "\n")) : "?"),
                    .gravity = figure != nullptr ? figure->gravity : 0,
                    .has_case = true,
-                   .metrics = metrics});
+                   .metrics = metrics,
+                   .is_stated_bound = i < result.scenario.expectations.size() &&
+                                      is_stated_bound(result.scenario.expectations[i])});
   }
   if (!skipped.empty())
     all.push_back({.level = Level::not_checked,

@@ -12,12 +12,13 @@
 #include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
-#include "programs/checks/kinds.hpp"
 #include "results/report/check.hpp"
+#include "results/report/choice.hpp"
 #include "results/report/comparison_cells.hpp"
 #include "results/report/next_setting.hpp"
 #include "results/report/notes_text.hpp"
 #include "results/report/slide_labels.hpp"
+#include "results/report/slide_panels.hpp"
 #include "results/verdict/rates.hpp"
 
 namespace hearsay::report {
@@ -124,22 +125,34 @@ std::string with_measured_losses(const std::string& text, const Slide& slide) {
 
 /// "93% of versions reach all nodes at a loss of 0%; 42% do at 60%": the rates at both ends of the first
 /// line. If the values are words, the best and the worst rate.
-std::string ends_of(const Slide& slide, const std::string& key, const std::vector<std::string>& values,
-                    const std::vector<measure::Losses>& losses, const Labels& labels,
-                    const std::string& what) {
-  const auto& points = slide.lines.front().points;
+std::string ends_of(const std::vector<const Row*>& rows, const std::string& key,
+                    const std::vector<std::string>& values, const Labels& labels) {
+  std::vector<double> rates;
+  rates.reserve(rows.size());
+  for (const Row* row : rows) rates.push_back(verdict::CommitRate(row->result.outcome).value().value_or(0));
   std::size_t one = 0;
-  std::size_t other = points.size() - 1;
+  std::size_t other = rows.size() - 1;
   if (values.front().find_first_of("0123456789") != 0) {
-    const auto [worst, best] = std::ranges::minmax_element(points, {}, &Slide::Point::rate);
-    one = static_cast<std::size_t>(best - points.begin());
-    other = static_cast<std::size_t>(worst - points.begin());
+    const auto [worst, best] = std::ranges::minmax_element(rates);
+    one = static_cast<std::size_t>(best - rates.begin());
+    other = static_cast<std::size_t>(worst - rates.begin());
   }
-  std::string text = fmt::format("{} of versions {}", rounded_share(points[one].rate), what);
-  if (points.size() == 1) return text;
+  const Result& first = rows.front()->result;
+  std::string text = fmt::format(
+      "{} of {} reach all nodes{}", rounded_share(rates[one]), first.outcome.programs ? "writes" : "versions",
+      first.scenario.cluster.commit == scenario::CommitRule::all ? "" : " that are up");
+  if (rows.size() == 1) return text;
   return text + fmt::format(" {0} {1}; {2} do {0} {3}", key.empty() ? "in" : "at",
-                            labels.place(values[one], losses[one]), rounded_share(points[other].rate),
-                            labels.brief(values[other], losses[other]));
+                            labels.place(values[one], losses_without_cuts(rows[one]->result)),
+                            rounded_share(rates[other]),
+                            labels.brief(values[other], losses_without_cuts(rows[other]->result)));
+}
+
+Slide::Point::Mark mark_of_row(const Choice& choice, std::size_t row) {
+  using Mark = Slide::Point::Mark;
+  if (choice.rows.empty()) return Mark::plain;
+  if (choice.rows[row].is_cheapest) return Mark::cheapest;
+  return choice.rows[row].fit >= BoundsFit::likely_met ? Mark::plain : Mark::missed;
 }
 
 /// "loss-30, 50 nodes". Leaves out what differs between the rows.
@@ -159,33 +172,6 @@ std::vector<regression::Change> regressions_of(const Row& row) {
   std::erase_if(all, [](const regression::Change& each) { return !each.is_worse(); });
   std::ranges::stable_partition(
       all, [](const regression::Change& each) { return each.reason == regression::Reason::new_bug; });
-  return all;
-}
-
-/// A figure of one run: the mean of a count, or the longest time.
-std::optional<double> plotted(const checks::Figure& figure, const Row& row) {
-  const std::optional<measure::Tally> tally = tally_of(figure, row);
-  if (!tally || tally->count == 0 || tally->greatest == kNever) return {};
-  return figure.unit == checks::Figure::Unit::time
-             ? static_cast<double>(tally->greatest)
-             : static_cast<double>(tally->sum) / row.result.outcome.runs;
-}
-
-/// The four figures that say most: those in which some row is worse, and then those that tables never leave
-/// out.
-std::vector<const checks::Figure*> figures_to_plot(const Comparison& comparison) {
-  std::vector<const checks::Figure*> all = figures_in(comparison);
-  std::erase_if(all, [&](const checks::Figure* figure) {
-    return std::ranges::none_of(comparison.rows,
-                                [figure](const Row& row) { return plotted(*figure, row).has_value(); });
-  });
-  std::ranges::stable_sort(all, {}, [&](const checks::Figure* figure) {
-    const auto is_worse = [figure](const Row& row) {
-      return std::ranges::count(regressions_of(row), figure->name, &regression::Change::subject) > 0;
-    };
-    return std::pair(figure->rank > 0 && std::ranges::none_of(comparison.rows, is_worse), figure->rank);
-  });
-  all.resize(std::min<std::size_t>(all.size(), 4));
   return all;
 }
 
@@ -224,11 +210,13 @@ bool tell_worse_row(const Comparison& comparison, const std::string& key, const 
   return true;
 }
 
-/// "99% of versions commit" for `commit_rate >= 99%`; all else as it is written.
-std::string in_words(const std::string& condition) {
-  constexpr std::string_view kRate = "commit_rate >= ";
-  return condition.starts_with(kRate) ? condition.substr(kRate.size()) + " of versions commit"
-                                      : condition + " holds";
+/// Returns "99% of versions commit" for `commit_rate >= 99%`, and any other condition as it is written.
+std::string in_words(const Limit& limit) {
+  const bool is_plain_rate =
+      limit.goal && limit.goal->at_least && !limit.goal->excludes_bound && limit.goal->within == kNever - 1;
+  return is_plain_rate ? fmt::format("{:.10g}% of {} commit", 100 * limit.goal->bound,
+                                     limit.of_programs ? "writes" : "versions")
+                       : limit.until + " holds";
 }
 
 /// The headline if the condition holds everywhere or nowhere.
@@ -246,9 +234,10 @@ std::vector<Slide::Point> points_of(const std::vector<LimitRow>& rows, const Axi
   for (const LimitRow& row : rows) {
     const auto [good, all] =
         row.watched > 0 ? std::pair(row.held, row.runs) : std::pair(row.committed, row.versions);
-    if (all > 0)
-      points.push_back({axis.position(row.value), static_cast<double>(good) / static_cast<double>(all),
-                        verdict::two_sided(good, all, 0.95)});
+    if (all == 0) continue;
+    const Slide::Value rate = {static_cast<double>(good) / static_cast<double>(all),
+                               verdict::two_sided(good, all, 0.95)};
+    points.push_back({axis.position(row.value), {rate}});
   }
   return points;
 }
@@ -262,35 +251,30 @@ Slide slide_of(const Comparison& comparison) {
   values.reserve(comparison.rows.size());
   for (const Row& row : comparison.rows) values.push_back(value_in(comparison, row, key));
   const Axis axis(values);
-  const std::vector<const checks::Figure*> figures = figures_to_plot(comparison);
-  for (const checks::Figure* figure : figures) {
-    const bool is_time = figure->unit == checks::Figure::Unit::time;
-    slide.panels.push_back({fmt::format("{}{}", figure->in_row.empty() ? figure->label : figure->plain,
-                                        is_time ? ", at most" : " per run"),
-                            is_time});
-  }
-  slide.has_rate = has_versions(comparison);
+  const std::vector<PlottedMetric> metrics = metrics_to_plot(comparison);
+  for (const PlottedMetric& metric : metrics) slide.panels.push_back(metric.panel);
+  const Choice choice = choice_of(comparison);
+  slide.has_bounds = !choice.rows.empty();
+  const bool has_rate = has_versions(comparison);
 
   const LossLegend loss = loss_legend(comparison);
   const LabelsByKey labels = labels_of(comparison, loss);
-  std::vector<std::string> of_first;
-  std::vector<measure::Losses> losses_of_first;
+  std::vector<const Row*> rows_of_first;
+  std::vector<std::string> values_of_first;
   std::vector<measure::Losses> all_losses;
-  std::map<std::string, std::ptrdiff_t> lines;
-  for (const Row& row : comparison.rows) {
-    const verdict::CommitRate rate(row.result.outcome);
-    if (!rate.value() && slide.has_rate) continue;
-    const auto [place, is_new] = lines.try_emplace(line_of(comparison, row, key), std::ssize(slide.lines));
+  std::map<std::string, std::size_t> lines;
+  for (std::size_t i = 0; i < comparison.rows.size(); ++i) {
+    const Row& row = comparison.rows[i];
+    if (has_rate && !verdict::CommitRate(row.result.outcome).value()) continue;
+    const auto [line, is_new] = lines.try_emplace(line_of(comparison, row, key), slide.lines.size());
     if (is_new) slide.lines.push_back({line_of(comparison, row, key, &labels)});
-    const auto line = slide.lines.begin() + place->second;
-    const measure::Summary summary = measure::summarize(row.result.outcome);
-    line->points.push_back({axis.position(value_in(comparison, row, key)), rate.value().value_or(0),
-                            rate.interval(), latency(summary, 0.5), latency(summary, 0.99)});
-    for (const checks::Figure* figure : figures) line->points.back().figures.push_back(plotted(*figure, row));
+    Slide::Point point = {.x = axis.position(values[i]), .mark = mark_of_row(choice, i)};
+    for (const PlottedMetric& metric : metrics) point.values.push_back(metric.values[i]);
+    slide.lines[line->second].points.push_back(std::move(point));
     all_losses.push_back(losses_without_cuts(row.result));
-    if (line != slide.lines.begin()) continue;
-    of_first.push_back(value_in(comparison, row, key));
-    losses_of_first.push_back(all_losses.back());
+    if (line->second > 0) continue;
+    rows_of_first.push_back(&row);
+    values_of_first.push_back(values[i]);
   }
   slide.axis = labels.at(key).axis();
   slide.ticks = axis.ticks(labels.at(key));
@@ -303,21 +287,20 @@ Slide slide_of(const Comparison& comparison) {
   if (slide.lines.size() == 1) slide.lines.front().name.clear();
   slide.scenario = subject_of(comparison);
 
-  if (figures.empty() || !tell_worse_row(comparison, key, labels, slide)) {
-    const bool all = comparison.rows.front().result.scenario.cluster.commit == scenario::CommitRule::all;
+  if (!choice.headline.empty()) {
+    slide.headline = choice.headline;
+    slide.below = with_measured_losses(fmt::format("{} ", fmt::join(choice.sentences, " ")), slide);
+  } else if (figures_in(comparison).empty() || !tell_worse_row(comparison, key, labels, slide)) {
     slide.headline =
-        slide.has_rate ? ends_of(slide, key, of_first, losses_of_first, labels.at(key),
-                                 all ? "reach all nodes" : "reach all nodes that are up")
+        has_rate ? ends_of(rows_of_first, key, values_of_first, labels.at(key))
         : std::ranges::none_of(comparison.rows, [](const Row& row) { return row.standing.has_value(); })
             ? "No row was compared with the reference"
             : "No row is significantly worse than the reference";
-    if (slide.has_rate && !slide.lines.front().name.empty())
+    if (has_rate && !slide.lines.front().name.empty())
       slide.below = "The headline is about " + slide.lines.front().name + ". ";
   }
-  if (slide.has_rate)
-    slide.below +=
-        next_setting(comparison, key, labels.at(key)) + "Bars: 95 % confidence intervals of the true rate.";
-
+  if (has_rate && choice.headline.empty()) slide.below += next_setting(comparison, key, labels.at(key));
+  if (has_rate) slide.below += "Bars: 95 % confidence intervals of the true rate.";
   return slide;
 }
 
@@ -337,7 +320,16 @@ Slide slide_of(const Limit& limit) {
               .ticks = axis.ticks(labels),
               .footnote = footnote_of(limit.loss, losses),
               .measured_losses = labels.measured_losses()};
-  if (limit.of_runs) slide.measures = "runs in which it holds";
+  slide.scenario = fmt::format("{}{}", printable(limit.scenario),
+                               limit.key == "cluster.nodes" ? "" : ", " + shown_count(limit.nodes, "node"));
+  Slide::Panel& panel =
+      slide.panels.emplace_back(Slide::Panel{"runs in which it holds", Slide::Panel::Unit::share});
+  if (!limit.of_runs) {
+    const std::string time = time_limit_of(limit);
+    panel.title = fmt::format("{} that commit{}{}", limit.of_programs ? "writes" : "versions",
+                              time.empty() ? "" : " ", time);
+    if (limit.goal) panel.bounds = {limit.goal->bound};
+  }
   slide.lines.push_back({"", points_of(limit.rows, axis)});
   if (limit.next) {
     slide.lines.front().name = fmt::format("fanout {}", limit.next->fanout - 1);
@@ -350,14 +342,16 @@ Slide slide_of(const Limit& limit) {
   }
   const bool up_to = limit.rows.front().verdict == verdict::Verdict::pass;
   slide.headline = fmt::format(
-      "{} {} {}", in_words(limit.until), up_to ? "up to" : "from",
+      "{} {} {}", in_words(limit), up_to ? "up to" : "from",
       labels.place(breaks->holds, std::ranges::find(limit.rows, breaks->holds, &LimitRow::value)->losses));
   if (!up_to) slide.headline += " on";
   slide.breaking = {axis.position(breaks->holds), axis.position(breaks->fails), labels.tick(breaks->holds)};
   return slide;
 }
 
-void add_conclusion(const Conclusion& conclusion, Slide& slide) {
+void add_conclusion(Conclusion conclusion, Slide& slide) {
+  if (slide.has_bounds && !conclusion.verdict)
+    std::erase_if(conclusion.notes, [](const Note& note) { return note.is_stated_bound; });
   const std::string brief = with_measured_losses(brief_of(conclusion), slide);
   if (!conclusion.notes.empty() && conclusion.notes.front().level <= Note::Level::inconclusive)
     slide.alert = brief;

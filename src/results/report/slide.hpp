@@ -1,8 +1,8 @@
 #pragma once
 
-// A picture for a talk or a report: how rate and latency change along one key, with the result as its
-// headline.
+// A picture for a talk or a report: how metrics change along one key, with the result as its headline.
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -16,19 +16,24 @@
 namespace hearsay::report {
 
 struct Slide {
-  struct Point {
-    double x;
-    double rate;
-    verdict::Interval interval;        ///< the true rate lies there in 19 of 20 cases
-    std::optional<Duration> p50 = {};  ///< of the commit latency; nothing: it falls on a lost version
-    std::optional<Duration> p99 = {};
-    std::vector<std::optional<double>> figures =
-        {};  ///< one for each panel; nothing: it is unknown or infinite
-  };
-  /// A small plot of a figure of servers.
+  /// A plot of one metric.
   struct Panel {
+    enum class Unit : std::uint8_t { share, time, count };
+
     std::string title;
-    bool is_time;
+    Unit unit;
+    std::vector<double> bounds = {};  ///< Each one gets a line.
+  };
+  struct Value {
+    double value;                                    ///< It may be infinite.
+    std::optional<verdict::Interval> interval = {};  ///< the true rate lies there in 19 of 20 cases
+  };
+  struct Point {
+    enum class Mark : std::uint8_t { plain, missed, cheapest };
+
+    double x;
+    std::vector<std::optional<Value>> values = {};  ///< one for each panel; nothing: it is unknown
+    Mark mark = Mark::plain;
   };
   struct Line {
     std::string name;  ///< "gossip.fanout 4"; empty: there is only one line
@@ -51,12 +56,11 @@ struct Slide {
   std::vector<Line> lines = {};
   std::vector<Tick> ticks = {};
   std::optional<Break> breaking = {};
-  std::string measures = "versions that commit";
-  std::string scenario = {};       ///< "loss-30, 50 nodes"; empty: not shown
-  std::vector<Panel> panels = {};  ///< at most four
-  bool has_rate = true;            ///< else it has only panels
-  std::string footnote = {};       ///< It says what was dropped, and by which faults.
-  std::string alert = {};          ///< A failure or an inconclusive result. It stands above the headline.
+  std::string scenario = {};  ///< "loss-30, 50 nodes"; empty: not shown
+  std::vector<Panel> panels = {};
+  bool has_bounds = false;    ///< The marks of the points say whether they meet the bounds.
+  std::string footnote = {};  ///< It says what was dropped, and by which faults.
+  std::string alert = {};     ///< A failure or an inconclusive result. It stands above the headline.
   std::map<std::string, std::string> measured_losses = {};  ///< by setting: "68.0%" for "loss=60%"
 };
 
@@ -64,10 +68,10 @@ Slide slide_of(const Comparison& comparison);
 Slide slide_of(const Limit& limit);
 
 /// Adds the verdict and the worst note: as an alert, or to the footnote if it is no worse than a warning.
-void add_conclusion(const Conclusion& conclusion, Slide& slide);
+/// Without a verdict, the marks of the points stand for the notes on bounds.
+void add_conclusion(Conclusion conclusion, Slide& slide);
 
-/// An SVG of 1600 by 900, or higher for an alert or a long footnote. It is light or dark, as the viewer's
-/// system is.
+/// An SVG that is 1600 wide. It is light, or dark in a browser with a dark theme.
 std::string to_svg(const Slide& slide);
 
 /// An HTML page with only that picture.

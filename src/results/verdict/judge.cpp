@@ -34,6 +34,7 @@ void judge_rate(const Scenario& scenario, const Condition& condition, const Outc
       judged.why =
           fmt::format("it is {}; ", rounded_beside(static_cast<Duration>(condition.bound), *latency));
     } else if (demanded.rate.versions() > 0) {
+      judged.is_infinite = true;
       judged.why = falls_on_late_write(summary, condition.quantile)
                        ? "it is beyond the deadline; "
                        : fmt::format("it is infinite, since too many {} were lost; ",

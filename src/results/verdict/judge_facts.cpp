@@ -340,6 +340,7 @@ void judge_fact(const Scenario& scenario, std::size_t expectation, const Outcome
       return;
     }
   judged.observed = shown(condition, value);
+  judged.is_infinite = !judged.observed;
   judged.why = condition.metric == Metric::converged ? apart(outcome, worst.run, value)
                                                      : seen(condition, worst, outcome);
   if (worst.verdict == Verdict::fail) judged.why += first_finding(condition, outcome, worst.run);

@@ -45,6 +45,7 @@ struct Judged {
   bool is_waived = false;            ///< it was not judged, but nobody asked for it, so it lets the run pass
   std::string obstacle = {};         ///< Why no run showed the metric. It is empty if one did.
   std::uint64_t runs_to_decide = 0;  ///< About so many runs in all would decide a rate. 0: no number would.
+  bool is_infinite = false;          ///< `observed` is missing because it is infinite.
 };
 
 /// The verdict on one result.

@@ -1,0 +1,121 @@
+// `compare` answers "which setting?", and `init` fits the standard suite to built-in nodes.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <regex>
+
+#include "tests/cli/process.hpp"
+
+namespace hearsay::cli {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class WhichSetting : public ::testing::Test {
+ protected:
+  /// With a fanout of 1, versions get lost. With an interval of 400 ms, they are late.
+  WhichSetting() {
+    folder_.write("it.toml", R"(cluster.nodes = 20
+network.latency = "1ms"
+gossip = { fanout = 3, rounds = 8, interval = "100ms" }
+publish = { versions = 50, interval = "100ms" }
+fault = [{ name = "loss", kind = "drop", probability = "10%" }]
+expect = [{ that = "commit_rate >= 99.5%" }, { that = "commit_latency.p99 <= 450ms" }])");
+  }
+
+  Ended here(const std::vector<std::string>& words) const {
+    return hearsay(words, {.environment = {"COLUMNS=80"}, .folder = folder_.path("")});
+  }
+
+  static std::string on_one_line(const std::string& text) {
+    return std::regex_replace(text, std::regex("\\s+"), " ");
+  }
+
+  std::string file(std::string_view name) const { return text_of(folder_.path(name)); }
+
+  Folder folder_;
+};
+
+TEST_F(WhichSetting, EachFormatNamesTheCheapestThatMeetsTheBounds) {
+  const Ended ended =
+      here({"compare", "it.toml", "--vary", "gossip.fanout=1,3,5", "--vary", "gossip.interval=100ms,400ms",
+            "--markdown", "it.md", "--svg", "it.svg", "--json", "it.json"});
+  const std::string cheapest = "gossip.fanout=3 gossip.interval=100ms";
+  EXPECT_THAT(on_one_line(ended.out), AllOf(HasSubstr("The cheapest setting that meets all bounds is " +
+                                                      cheapest + ", with 483 messages per version."),
+                                            HasSubstr(" p99 "), HasSubstr("msgs/")));
+  EXPECT_THAT(file("it.md"), AllOf(HasSubstr(cheapest), HasSubstr("| p99 | msgs/version |"),
+                                   HasSubstr("| met, cheapest |")));
+  EXPECT_THAT(file("it.svg"), AllOf(HasSubstr("<title>Cheapest that meets the bounds: " + cheapest),
+                                    HasSubstr("p99 (bound:"), HasSubstr("cost: messages per version"),
+                                    HasSubstr("#2f6fdb"), HasSubstr("#e0700b"), Not(HasSubstr("var("))));
+  std::vector<std::string> fits;
+  for (const auto& row : nlohmann::json::parse(file("it.json")))
+    fits.push_back(row["bounds"].get<std::string>() + (row["cheapest"] == true ? "!" : ""));
+  EXPECT_THAT(fits, ::testing::ElementsAre("missed", "missed", "met!", "missed", "met", "missed"));
+}
+
+TEST_F(WhichSetting, TooFewRunsProveNothing) {
+  EXPECT_THAT(on_one_line(here({"compare", "it.toml", "--vary", "gossip.fanout=3,5", "--repeat", "2"}).out),
+              AllOf(HasSubstr("that likely meets all bounds is gossip.fanout=3"),
+                    HasSubstr("To prove that, give --repeat")));
+}
+
+TEST_F(WhichSetting, AGridSaysUpToWhichLoss) {
+  EXPECT_THAT(on_one_line(here({"compare", "it.toml", "--vary", "gossip.fanout=3,10", "--loss", "0,50%,95%",
+                                "--repeat", "40"})
+                              .out),
+              AllOf(HasSubstr("gossip.fanout=3 meets the bounds up to loss=0."),
+                    HasSubstr("gossip.fanout=10 meets the bounds up to loss=50%."),
+                    HasSubstr("all bounds at loss=50% is gossip.fanout=10"),
+                    HasSubstr("No setting meets all bounds at loss=95%.")));
+}
+
+TEST_F(WhichSetting, ABoundWithoutAUsualColumnGetsOne) {
+  folder_.write(
+      "max.toml",
+      "extends = 'it.toml'\nexpect = [{ that = 'commit_latency.max <= 1s' }, { that = 'lost == 0' }]");
+  here({"compare", "max.toml", "--vary", "gossip.fanout=3,5", "--repeat", "2", "--markdown", "it.md"});
+  EXPECT_THAT(file("it.md"), HasSubstr("| max | lost (worst run) |"));
+}
+
+TEST_F(WhichSetting, LimitNamesTheTimeThatItCounts) {
+  const Ended ended = here({"limit", "it.toml", "--vary", "gossip.interval=10ms..200ms", "--until",
+                            "commit_latency.p90 <= 150ms", "--svg", "it.svg"});
+  EXPECT_THAT(ended.out, HasSubstr("committed within 150ms"));
+  EXPECT_THAT(file("it.svg"), HasSubstr(">versions that commit within 150ms (bound: 90%)<"));
+}
+
+TEST_F(WhichSetting, AListOfValuesNeedsVary) {
+  EXPECT_THAT(here({"compare", "it.toml", "--fanout", "2,3,4"}).err, HasSubstr("--vary gossip.fanout=A,B,C"));
+}
+
+using BuiltinSuite = WhichSetting;
+
+TEST_F(BuiltinSuite, FitsAFewNodes_AndFailsSlowerGossip) {
+  folder_.write("few.toml", "extends = 'it.toml'\ncluster.nodes = 4\ngossip.interval = '20ms'");
+  EXPECT_THAT(here({"init", "--node", "few.toml", "--with", "standard", "suite"}).out,
+              HasSubstr("created 12 scenarios"));
+  EXPECT_THAT(file("suite/frozen-node.toml"), HasSubstr(R"(nodes = 3, at = "100ms", for = "400ms")"));
+  EXPECT_EQ(here({"check", "suite", "--update", "--repeat", "40"}).exit_code, 0);
+  EXPECT_EQ(here({"check", "suite"}).exit_code, 0);
+  EXPECT_EQ(here({"check", "suite", "--set", "gossip.interval=40ms"}).exit_code, 1);
+}
+
+TEST_F(BuiltinSuite, IsTheShippedOneForTwelveNodes) {
+  const std::filesystem::path shipped = HEARSAY_SOURCE_DIR "/scenarios/resilience";
+  ASSERT_EQ(here({"init", "--node", shipped / "calm.toml", "--with", "standard", "suite"}).exit_code, 0);
+  const auto keys_in = [](const std::string& text) { return text.substr(text.find("extends =")); };
+  for (const std::filesystem::path& path : std::filesystem::directory_iterator(shipped)) {
+    if (path.filename() == "calm.toml") continue;
+    EXPECT_EQ(keys_in(file("suite/" + path.filename().string())), keys_in(text_of(path))) << path;
+  }
+}
+
+}  // namespace
+}  // namespace hearsay::cli
