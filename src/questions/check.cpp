@@ -15,6 +15,9 @@ namespace {
 
 using regression::Change;
 
+/// A few runs may understate a gain by this factor.
+constexpr double kMarginOfGain = 2;
+
 /// How soon a scenario gets more runs. Traffic comes late if a gain in some scenario may pay for it.
 enum class Suspicion : std::uint8_t {
   hint,
@@ -22,6 +25,7 @@ enum class Suspicion : std::uint8_t {
   lacks_runs,
   hint_in_few_runs,
   clearly_worse,
+  may_pay_for_much_traffic,
   excessive_traffic
 };
 
@@ -130,14 +134,31 @@ class SuiteCheck {
     }
   }
 
-  /// Whether traffic has grown twice as much as the best change of any scenario could pay for. So great a
-  /// gain would show in a scenario's first runs.
-  bool is_excessive(const Change& change) const {
-    if (!change.is_any_traffic() || change.evidence.loss == regression::Strength::none) return false;
-    double payable = regression::kSeveralTimes;
+  static double growth_of_traffic(const Change& change) {
+    const bool has_grown = change.is_any_traffic() && change.evidence.loss > regression::Strength::none;
+    return has_grown ? change.now / regression::at_least_small(change.before) : 0;
+  }
+
+  /// Returns the greatest growth of traffic, if no usual gain could pay for it. Otherwise returns 0.
+  double unusual_growth() const {
+    double growth = 0;
     for (const auto& [i, runs] : begun_)
-      for (const Change& each : check_of(i).changes) payable = std::max(payable, each.pays_for);
-    return change.now > 2 * payable * regression::at_least_small(change.before);
+      for (const Change& each : check_of(i).changes) growth = std::max(growth, growth_of_traffic(each));
+    return growth > kMarginOfGain * regression::kSeveralTimes ? growth : 0;
+  }
+
+  /// So great a gain would show in the first few runs of a scenario.
+  bool may_pay_for(std::size_t i, double growth) const {
+    return has_change(i, [&](const Change& each) {
+      return kMarginOfGain * each.pays_for >= growth &&
+             (begun_.at(i).lacks_first_runs() || each.evidence.gain > regression::Strength::none);
+    });
+  }
+
+  bool is_excessive(const Change& change) const {
+    const double growth = growth_of_traffic(change);
+    return growth > kMarginOfGain * regression::kSeveralTimes &&
+           std::ranges::none_of(begun_, [&](const auto& each) { return may_pay_for(each.first, growth); });
   }
 
   bool has_excessive_traffic(std::size_t i) const {
@@ -160,6 +181,9 @@ class SuiteCheck {
       return [least](const Change& each) { return !each.is_any_traffic() && each.evidence.loss >= least; };
     };
     if (has_excessive_traffic(i)) return Suspicion::excessive_traffic;
+    if (const double growth = unusual_growth();
+        growth > 0 && begun_.at(i).lacks_first_runs() && may_pay_for(i, growth))
+      return Suspicion::may_pay_for_much_traffic;
     if (has_change(i, loses(regression::Strength::likely))) return Suspicion::clearly_worse;
     const bool is_undecided = report::most_telling(check_of(i).changes) != nullptr;
     if (!begun_.at(i).lacks_first_runs()) return is_undecided ? Suspicion::undecided : Suspicion::hint;
@@ -193,7 +217,7 @@ class SuiteCheck {
   /// Once the job is red, more runs only serve to explain it. A frequent new failure may be the cause, unless
   /// one is proved already.
   bool may_explain(std::size_t i) const {
-    if (has_excessive_traffic(i)) return false;
+    if (unusual_growth() > 0) return false;  // The runs are slow, and the traffic explains enough.
     if (begun_.at(i).lacks_first_runs())
       return suspects_left_ > 0 && suspicion_of(i) >= Suspicion::hint_in_few_runs;
     const auto has_proved_failure = [this](const auto& each) {

@@ -87,7 +87,7 @@ TEST_F(RedCheck, BeginsWithASentence_AndItsWorstRunFailsByThatMetric) {
 
   const Ended worst = worst_run_of(red);
   EXPECT_EQ(worst.exit_code, 1);
-  EXPECT_THAT(worst.out, ContainsRegex("✗  failure detection time +detection <= 3"));
+  EXPECT_THAT(worst.out, ContainsRegex("✗  failure detection time +detection <= [34]"));
 }
 
 TEST_F(RedCheck, ADeathThatNobodyNoticedIsCalledSo_AndHidesNoMeasuredTime) {
@@ -108,8 +108,8 @@ TEST_F(RedCheck, OnlyTheFirstRunsWaitInFullForANewFailure) {
   measure_baseline({"--set=nodes.values.tries=30"});
   const Ended red = check({"--set=nodes.values.tries=1", "--repeat=12", "--json=result.json"});
   ASSERT_EQ(red.exit_code, 1) << red.out << red.err;
-  EXPECT_THAT(on_one_line(red.out),
-              ContainsRegex("runs have this failure, and none in the baseline: node . lacks"));
+  EXPECT_THAT(on_one_line(red.out), ContainsRegex("runs have this failure \\(10 of them after a shortened "
+                                                  "wait\\), and none in the baseline: node . lacks"));
   std::istringstream lines(red.out);
   for (std::string line; std::getline(lines, line);)
     if (line.starts_with("  ✗  loss")) {

@@ -123,8 +123,9 @@ struct Change {
   bool is_of_program = false;
   bool is_lower_bound = false;           ///< The true value is greater than `now`.
   std::optional<TrafficPart> part = {};  ///< This part of the traffic has moved most.
-  double pays_for = 0;                   ///< If it is a gain, it excuses so many times the traffic.
-  std::string excused_in = {};           ///< The scenario of `excused_by`, if that is another one.
+  double bound = NAN;   ///< For an amount: the baseline's worst run, if some new run is worse than that.
+  double pays_for = 0;  ///< If it is a gain, it excuses so many times the traffic.
+  std::string excused_in = {};  ///< The scenario of `excused_by`, if that is another one.
 
   bool is_worse() const { return status == Status::worse; }
   bool is_undecided() const { return status == Status::undecided; }

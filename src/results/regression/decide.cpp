@@ -216,6 +216,10 @@ Change change_of(const Weighed& weighed, Range range, const Terms& terms, std::u
   change.evidence.runs_to_decide =
       status == Status::undecided ? runs_to_decide(metric, reason, range.at_best) : 0;
   if (status >= Status::undecided) change.seeds = worst_seeds(weighed, first_seed);
+  if (const Values before = measured(metric.old_runs), now = measured(metric.new_runs);
+      metric.is_amount() && !before.empty() && !now.empty() &&
+      std::ranges::max(now) > std::ranges::max(before))
+    change.bound = std::ranges::max(before);
   if (metric.is_amount() && (metric.kind == Kind::time || metric.kind == Kind::latency))
     show_slow_runs(metric, change);
   return change;

@@ -118,15 +118,20 @@ std::string expectation_of_baseline(const Change& change) {
                ? figure->expectation()
                : "";
   if (!change.has_values() || change.before >= static_cast<double>(kNever)) return "";
-  if (change.kind == MetricKind::time || change.kind == MetricKind::latency)
+  const bool has_bound = change.bound < static_cast<double>(kNever);
+  if (change.kind == MetricKind::time || change.kind == MetricKind::latency) {
+    const auto time = static_cast<Duration>(has_bound ? change.bound : change.before);
     return fmt::format("{} <= {}", change.subject,
-                       format_duration(rounded_span(static_cast<Duration>(change.before))));
+                       format_duration(has_bound ? (time + kMillisecond - 1) / kMillisecond * kMillisecond
+                                                 : rounded_span(time)));
+  }
   if (change.subject == "acknowledged")
     return fmt::format("{} <= {:.1f}%", checks::kRefused, 100 * (1 - change.before));
   if (change.kind == MetricKind::rate)
     return fmt::format("{} >= {:.1f}%", change.subject, std::min(100 * change.before, 99.9));
   if (figure != nullptr && figure->unit == checks::Figure::Unit::share) return "";
-  return fmt::format("{} <= {}", change.subject, static_cast<std::uint64_t>(change.before));
+  return fmt::format("{} <= {}", change.subject,
+                     static_cast<std::uint64_t>(has_bound ? change.bound : change.before));
 }
 
 }  // namespace

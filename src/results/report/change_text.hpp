@@ -23,7 +23,7 @@ std::string shown_value(const regression::Change& change, double value);
 std::string shown_new_value(const regression::Change& change);
 
 /// Returns the command that shows the worst run of a change. `show` runs its scenario once. If it can, the
-/// command expects the value of the baseline, so that the run fails and tells why.
+/// command expects what the baseline met, so that the run fails and tells why.
 std::string command_for(const regression::Change& change, const std::string& show);
 
 /// Returns "-0.77 pt", "+66%" or "40×". It is empty if the two values have no such difference.

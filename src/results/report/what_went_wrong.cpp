@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <set>
 
 #include "base/rounded.hpp"
 #include "base/shown.hpp"
@@ -23,15 +24,27 @@ std::uint64_t runs_with(double share, std::size_t runs) {
   return static_cast<std::uint64_t>(std::llround(share * static_cast<double>(runs)));
 }
 
-std::string frequency_in_words(const Change& change) {
+/// A run that was cut short may have recovered later.
+std::string shortened_runs_in_words(const Check& check, const Change& change) {
+  const std::optional<measure::Programs>& found = check.result.outcome.programs;
+  if (!found) return "";
+  std::set<std::size_t> runs;
+  for (const measure::Finding& each : found->findings)
+    if (each.run < found->figures.size() && found->figures[each.run].contains(checks::kShortenedWait) &&
+        checks::signature_of(each) == change.subject)
+      runs.insert(each.run);
+  return runs.empty() ? "" : fmt::format(" ({} of them after a shortened wait)", runs.size());
+}
+
+std::string frequency_in_words(const Check& check, const Change& change) {
   const bool is_warning = change.figure == nullptr || change.figure->zero != checks::Figure::Zero::always;
   const std::uint64_t now = runs_with(change.now, change.runs_now);
-  return fmt::format("{} of {} {} {}, and {}", now, shown_count(change.runs_now, "run"),
-                     now == 1 ? "has" : "have", is_warning ? "this warning" : "this failure",
-                     change.before > 0
-                         ? fmt::format("{} of {} in the baseline",
-                                       runs_with(change.before, change.runs_before), change.runs_before)
-                         : "none in the baseline");
+  return fmt::format(
+      "{} of {} {} {}{}, and {}", now, shown_count(change.runs_now, "run"), now == 1 ? "has" : "have",
+      is_warning ? "this warning" : "this failure", shortened_runs_in_words(check, change),
+      change.before > 0 ? fmt::format("{} of {} in the baseline",
+                                      runs_with(change.before, change.runs_before), change.runs_before)
+                        : "none in the baseline");
 }
 
 std::string growth_in_words(const Change& change) {
@@ -91,8 +104,9 @@ std::string storm_in_words(const Check& check, const Change& storm) {
   const auto sent = std::ranges::find(check.changes, regression::Kind::messages, &Change::kind);
   if (sent == check.changes.end()) return text;
   text += fmt::format(". The busiest run of the baseline sent {}", rounded_number(sent->before));
-  const std::string moved = moved_traffic_in_words(*sent, check.result.scenario);
-  return moved.empty() ? text : text + ". " + capitalized(moved);
+  // A storm before time 0 is in no part of the traffic.
+  const bool shows_storm = sent->part && !(sent->part->now < 2 * sent->part->before);
+  return shows_storm ? text + ". " + capitalized(moved_traffic_in_words(*sent, check.result.scenario)) : text;
 }
 
 }  // namespace
@@ -118,8 +132,8 @@ std::string what_went_wrong(const Check& check, const Change& change) {
   const std::string seed = fmt::format(" (seed {})", change.seeds.front());
   if (change.reason == Reason::storm && change.kind == regression::Kind::signature)
     return where + "there is " + storm_in_words(check, change) + seed;
-  const std::string head =
-      change.kind == regression::Kind::signature ? frequency_in_words(change) : growth_in_words(change);
+  const std::string head = change.kind == regression::Kind::signature ? frequency_in_words(check, change)
+                                                                      : growth_in_words(change);
   const std::string worst = worst_case_in_words(check, change);
   if (worst.empty()) return where + head;
   const bool is_of_one_run =
