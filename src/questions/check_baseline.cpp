@@ -102,10 +102,6 @@ void compare_keys(Block& before, const CheckTerms& terms, Comparison& work) {
       regression::has_effect(before.keys, scenario::Effect::stops), loses,
       before.world == "live" && regression::has_effect(before.keys, scenario::Effect::pauses)};
   regression::keep_comparable(before.figures, measuring);
-  if (regression::has_earlier_resume(measuring))
-    work.gaps.push_back(fmt::format(
-        "in that earlier release, a pause led to fewer messages over HTTP, so they are not compared{}",
-        work.against ? "" : "; --update renews the baseline"));
 }
 
 void attach(Block before, const CheckTerms& terms, Comparison& work) {

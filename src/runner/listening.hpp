@@ -22,6 +22,9 @@ class Forwarding : public Base {
   void learned(Version version, Tick at, NodeId holders, bool commits) override {
     next_.learned(version, at, holders, commits);
   }
+  void lost(Version version, NodeId holding, NodeId required) override {
+    next_.lost(version, holding, required);
+  }
   void progress(const engine::Progress& progress) override { next_.progress(progress); }
   measure::EventSink* events() override { return next_.events(); }
   bool interrupted() override { return next_.interrupted(); }

@@ -140,9 +140,10 @@ TEST(MergedNotes, NameTheirRows_AndTheWorstComesFirst) {
   EXPECT_EQ(notes[1].sentence(), "slow");
 }
 
-TEST(TableOfAComparison, CountsPerRun_AndMarkdownHasTheColumnsOfTheTerminal) {
+TEST(TableOfAComparison, CountsPerRun_AndLeavesOutTheMessagesOfServers) {
   Row row = {.settings = {{"nodes.values.mode", "resend=6000,fanout=3,suspicion=20000,probes=4"}},
              .result = lossy()};
+  row.result.scenario.programs.server.emplace();
   row.result.outcome.runs = 2;
   row.result.outcome.programs.emplace().figures = {{{"false_deaths", {1, 3, 3, 3}}},
                                                    {{"false_deaths", {1, 4, 4, 4}}}};

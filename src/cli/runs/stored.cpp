@@ -56,8 +56,8 @@ std::vector<std::string> other_origins(store::Store& store, const std::string& p
           "restart may be lower.";
     if (method == measure::Method::fifth)
       lines.back() +=
-          " Its restarted servers owed fewer writes, and its paused built-in nodes sent fewer messages over "
-          "HTTP.";
+          " If its servers restart, they owed fewer writes. If its built-in nodes pause over HTTP, they sent "
+          "fewer messages.";
   }
   return lines;
 }

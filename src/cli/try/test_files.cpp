@@ -230,7 +230,12 @@ void write_builtin_suite(const std::string& description, const scenario::Scenari
                   (is_calm && seed ? fmt::format("seed = {}\n", *seed) : "") + file.keys);
     written.push_back(path.string());
   }
-  load(written, std::vector<std::string>());  // If a file is refused, none is kept.
+  try {
+    load(written, std::vector<std::string>());
+  } catch (const InputError& error) {
+    throw InputError(fmt::format("the suite does not fit {}, so nothing was written: {}",
+                                 printable(description), error.what()));
+  }
   files.keep();
   print(table.text("  ", columns_of(1)) + '\n' + next_steps(written.size(), folder));
 }

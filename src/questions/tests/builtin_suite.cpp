@@ -15,22 +15,30 @@ std::string node_range(NodeId first, NodeId last) {
   return first + 1 == last ? fmt::format("[{}, {}]", first, last) : fmt::format("\"{}..{}\"", first, last);
 }
 
-/// The deadline leaves time for four full exchanges.
+/// The deadline leaves time for four full exchanges. No fault kills a node that writes.
 std::string calm_keys(const scenario::Scenario& scenario, Duration round) {
   const Duration exchange = scenario.gossip.has("exchange") ? scenario.gossip.get<Duration>("exchange") : 0;
+  const std::string writers =
+      scenario.publish.entries == 0
+          ? ""
+          : ", writers = " + node_range(0, std::max<NodeId>(scenario.cluster.nodes / 2, 1) - 1);
   return fmt::format(
       "world = \"sim\"\ncluster.commit = \"alive\"\n{}"
-      "publish = {{ versions = 10, interval = \"{}\", deadline = \"{}\" }}\n{}{}",
+      "publish = {{ versions = 10, interval = \"{}\", deadline = \"{}\"{} }}\n{}{}",
       scenario.network.latency ? "" : "network.latency = \"1ms..5ms\"\n", format_duration(3 * round),
-      format_duration(std::max(200 * round, 4 * exchange)), scenario.faults.empty() ? "" : "fault = []\n",
-      scenario.expectations.empty() ? "" : "expect = []\n");
+      format_duration(std::max(200 * round, 4 * exchange)), writers,
+      scenario.faults.empty() ? "" : "fault = []\n", scenario.expectations.empty() ? "" : "expect = []\n");
 }
 
 }  // namespace
 
 std::vector<SuiteFile> builtin_suite(const scenario::Scenario& scenario) {
   const NodeId nodes = scenario.cluster.nodes;
-  const Duration round = scenario.gossip.get<Duration>("interval");
+  // The times fit a protocol that pushes a version for five rounds.
+  const std::uint64_t pushes =
+      scenario.gossip.has("rounds") ? scenario.gossip.get<std::uint64_t>("rounds") : 0;
+  const Duration round = scenario.gossip.get<Duration>("interval") *
+                         std::clamp<Duration>(static_cast<Duration>(pushes + 4) / 5, 1, 100);
   const auto rounds = [round](int count) { return format_duration(count * round); };
   const auto last_part = [nodes](NodeId divisor) {
     return node_range(nodes - std::max<NodeId>(nodes / divisor, 1), nodes - 1);
@@ -67,7 +75,7 @@ std::vector<SuiteFile> builtin_suite(const scenario::Scenario& scenario) {
   add("frozen-node.toml", "One node is paused. It must catch up afterwards.", "frozen node",
       fmt::format(R"(kind = "pause", nodes = {}, at = "{}", for = "{}")", nodes - 1, rounds(5), rounds(20)),
       2);
-  add("dead-nodes.toml", "A quarter of the nodes die. The messages to them are wasted.", "dead nodes",
+  add("dead-nodes.toml", "Some nodes die. The messages to them are wasted.", "dead nodes",
       fmt::format(R"(kind = "kill", nodes = {}, at = "{}")", last_part(4), rounds(5)), 2);
   add("restart.toml", "Some nodes restart with their state. They must fetch what they have missed.",
       "restart",

@@ -83,6 +83,9 @@ class Recorder final : public engine::Observer, private measure::EventSink {
   void ready(const std::vector<std::uint16_t>& ports) override { observer_.ready(ports); }
   void published(Version version) override { observer_.published(version); }
   void learned(Version version, Tick at, NodeId holders, bool commits) override;
+  void lost(Version version, NodeId holding, NodeId required) override {
+    observer_.lost(version, holding, required);
+  }
   void progress(const engine::Progress& progress) override { observer_.progress(progress); }
   bool interrupted() override { return observer_.interrupted(); }
   measure::EventSink* events() override;

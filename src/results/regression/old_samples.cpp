@@ -23,7 +23,8 @@ bool is_about(std::string_view that, std::initializer_list<std::string_view> met
 void keep_comparable(Samples& figures, const Measuring& measuring) {
   const bool is_third = measuring.method == measure::Method::third;
   figures.has_earlier_rules = measuring.of_programs && measuring.method < measure::Method::present;
-  if (has_earlier_resume(measuring)) {
+  // Paused nodes resumed in another order, so that the others sent fewer messages.
+  if (measuring.pauses_live && !measuring.of_programs && measuring.method < measure::Method::present) {
     figures.sent.clear();
     std::erase_if(figures.facts, [](const auto& fact) { return is_about(fact.first, {"messages"}); });
     figures.has_earlier_method = true;

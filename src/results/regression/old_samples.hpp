@@ -17,11 +17,6 @@ struct Measuring {
   bool pauses_live = false;  ///< a fault paused built-in nodes that use HTTP
 };
 
-/// Whether paused nodes resumed in another order than today, so that the nodes sent fewer messages.
-inline bool has_earlier_resume(const Measuring& measuring) {
-  return measuring.pauses_live && !measuring.of_programs && measuring.method < measure::Method::present;
-}
-
 /// Removes the rows that had another meaning than today.
 void keep_comparable(Samples& figures, const Measuring& measuring);
 

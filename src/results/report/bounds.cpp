@@ -87,8 +87,8 @@ std::vector<BoundedMetric> bounded_metrics(const Comparison& comparison) {
         return each.name == name && each.during == expectation.during;
       });
       if (metric == all.end()) metric = all.insert(metric, {name, expectation.during, expectation.condition});
-      if (std::ranges::count(metric->bounds, expectation.condition.bound) == 0)
-        metric->bounds.push_back(expectation.condition.bound);
+      const MetricBound bound = {expectation.condition.bound, expectation.condition.is_lower_bound()};
+      if (std::ranges::count(metric->bounds, bound) == 0) metric->bounds.push_back(bound);
       metric->values.resize(comparison.rows.size());
       metric->values[row] = judged_value(result, i);
     }

@@ -5,10 +5,12 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <map>
 #include <utility>
 
 #include "base/rounded.hpp"
+#include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "results/regression/scenario_keys.hpp"
 #include "results/report/bounds.hpp"
@@ -65,8 +67,14 @@ class Chooser {
     }
     describe_reaches();
     std::erase_if(groups_, [](const Rivals& group) { return group.size() < 2; });
+    std::ranges::stable_sort(groups_, {},
+                             [this](const Rivals& group) { return harshness_of(group.front()); });
     for (const Rivals& group : groups_) choose_among(group);
-    if (!groups_.empty() && choice_.headline.empty()) choice_.headline = "No setting meets all bounds";
+    if (groups_.empty() || !choice_.headline.empty()) return std::move(choice_);
+    const bool is_sure =
+        std::ranges::all_of(choice_.rows, [](const RowChoice& row) { return row.fit == BoundsFit::missed; });
+    choice_.headline = is_sure ? "No setting meets all bounds" : "No setting was seen to meet all bounds";
+    choice_.of_headline = choice_.sentences.front();
     return std::move(choice_);
   }
 
@@ -78,10 +86,6 @@ class Chooser {
   std::string setting_of(std::size_t row) const {
     return printable(name_of_row(comparison_.by_scenario ? scenario_of(comparison_, rows_[row]) : "",
                                  values_of_row(rows_[row], true)));
-  }
-
-  std::string conditions_of(std::size_t row) const {
-    return printable(name_of_row("", values_of_row(rows_[row], false)));
   }
 
   /// Returns the rows with this fit that cost least, the cheapest first.
@@ -112,76 +116,101 @@ class Chooser {
                      : fmt::format("To prove that, give --repeat {} or more.", runs);
   }
 
+  /// No number of runs proves a bound that each run must meet.
+  std::string runs_behind(std::size_t row) const {
+    const Result& result = rows_[row].result;
+    const bool has_one = std::ranges::any_of(
+        result.scenario.expectations,
+        [](const scenario::Expectation& each) { return is_stated_bound(each) && !each.condition.is_rate(); });
+    return has_one ? fmt::format(" Its bounds on single runs were tested in {}.",
+                                 shown_count(result.outcome.runs, "run"))
+                   : "";
+  }
+
+  /// Returns the sentence for a group in which no row with a cost meets the bounds.
+  std::string why_none_is_chosen(const Rivals& group, const std::string& place) const {
+    const std::size_t best = std::ranges::max(group, {}, [this](std::size_t row) { return fit(row); });
+    if (fit(best) >= BoundsFit::likely_met) return fmt::format("The rows{} have no cost to compare.", place);
+    std::string text = fmt::format("No setting {} all bounds{}.",
+                                   fit(best) == BoundsFit::missed ? "meets" : "was seen to meet", place);
+    if (fit(best) != BoundsFit::unknown) return text;
+    const verdict::Judgement& judgement = rows_[best].result.judgement;
+    for (const verdict::Judged& judged : judgement.expectations)
+      if (judged.verdict == verdict::Verdict::inconclusive && !judged.obstacle.empty())
+        return fmt::format("{} {} was not checked: {}.", text, printable(judged.that), judged.obstacle);
+    return judgement.reasons.empty() ? text
+                                     : fmt::format("{} {}.", text, capitalized(judgement.reasons.front()));
+  }
+
   void choose_among(const Rivals& group) {
-    const std::string conditions = conditions_of(group.front());
+    const std::string conditions = printable(name_of_row("", values_of_row(rows_[group.front()], false)));
     const std::string place = conditions.empty() ? "" : " at " + conditions;
     const Rivals proven = cheapest_with(BoundsFit::met, group);
     Rivals likely = cheapest_with(BoundsFit::likely_met, group);
     if (!proven.empty() && !likely.empty() &&
         kEqualCost * costs_[likely.front()]->amount >= costs_[proven.front()]->amount)
       likely.clear();
-    if (!proven.empty())
-      choice_.sentences.push_back(
-          fmt::format("The cheapest setting that meets all bounds{} is {}.", place, with_cost(proven)));
-    if (!likely.empty())
-      choice_.sentences.push_back(fmt::format("{}{} is {}. {}",
-                                              proven.empty()
-                                                  ? "The cheapest setting that likely meets all bounds"
-                                                  : "A cheaper one that likely meets them",
-                                              place, with_cost(likely), advice_on_runs(likely.front())));
     const Rivals& best = proven.empty() ? likely : proven;
-    if (best.empty()) {
-      const bool is_sure =
-          std::ranges::all_of(group, [&](std::size_t row) { return fit(row) == BoundsFit::missed; });
-      const bool lacks_cost =
-          std::ranges::any_of(group, [&](std::size_t row) { return fit(row) >= BoundsFit::likely_met; });
-      if (lacks_cost)
-        choice_.headline = "The rows have no cost to compare";
-      else
-        choice_.sentences.push_back(
-            fmt::format("No setting {} all bounds{}.", is_sure ? "meets" : "was seen to meet", place));
-      return;
-    }
+    if (best.empty()) return choice_.sentences.push_back(why_none_is_chosen(group, place));
+    std::string text =
+        fmt::format("The cheapest setting that {}meets all bounds{} is {}.{}",
+                    proven.empty() ? "likely " : "", place, with_cost(best), runs_behind(best.front()));
+    if (!proven.empty() && !likely.empty())
+      text += fmt::format(" A cheaper one that likely meets them is {}.", with_cost(likely));
+    if (!likely.empty()) text += ' ' + advice_on_runs(likely.front());
     for (const std::size_t row : best) choice_.rows[row].is_cheapest = true;
     choice_.headline = fmt::format("Cheapest that {}meets the bounds{}: {}", proven.empty() ? "likely " : "",
                                    place, setting_of(best.front()));
+    choice_.of_headline = choice_.sentences.emplace_back(std::move(text));
   }
 
-  /// `rows` have one setting, and differ in one number.
+  /// Returns the condition along which a setting may cease to meet the bounds: the loss, or the only one.
+  std::optional<Setting> main_condition(std::size_t row) const {
+    const std::vector<Setting> conditions = values_of_row(rows_[row], false);
+    for (const Setting& each : conditions)
+      if ((conditions.size() == 1 || is_loss_key(each.key, rows_[row].result.scenario)) &&
+          number_of(each.value))
+        return each;
+    return {};
+  }
+
+  double harshness_of(std::size_t row) const {
+    const std::optional<Setting> condition = main_condition(row);
+    return condition ? number_of(condition->value).value() : 0;
+  }
+
+  /// `rows` differ only in their main condition.
   std::string reach_of(Rivals rows) const {
-    std::ranges::stable_sort(rows, {}, [this](std::size_t row) {
-      return number_of(values_of_row(rows_[row], false).front().value);
-    });
+    std::ranges::stable_sort(rows, {}, [this](std::size_t row) { return harshness_of(row); });
     const auto meets = [this](std::size_t row) { return fit(row) >= BoundsFit::likely_met; };
-    const auto name = [this](std::size_t row) {
-      return conditions_of(row) + (fit(row) == BoundsFit::met ? "" : " (likely)");
-    };
     std::vector<std::string> met;
     for (const std::size_t row : rows)
-      if (meets(row)) met.push_back(name(row));
-    if (met.empty()) return "meets the bounds in no row";
+      if (meets(row))
+        met.push_back(printable(name_of_row("", {main_condition(row).value()})) +
+                      (fit(row) == BoundsFit::met ? "" : " (likely)"));
+    if (met.empty()) return "was not seen to meet the bounds";
     if (!std::ranges::is_partitioned(rows, meets))
       return fmt::format("meets the bounds at {}", fmt::join(met, ", "));
     return "meets the bounds up to " + met.back();
   }
 
   void describe_reaches() {
-    const auto has_one_number = [](const Row& row) {
-      const std::vector<Setting> conditions = values_of_row(row, false);
-      return conditions.size() == 1 && number_of(conditions.front().value);
-    };
-    if (!std::ranges::all_of(rows_, has_one_number)) return;
-    std::map<std::string, Rivals> by_setting;
-    std::vector<std::string> settings;
+    std::map<std::string, Rivals> series;
+    std::vector<std::string> names;
     for (std::size_t row = 0; row < rows_.size(); ++row) {
-      Rivals& rows = by_setting[setting_of(row)];
-      if (rows.empty()) settings.push_back(setting_of(row));
-      rows.push_back(row);
+      const std::optional<Setting> condition = main_condition(row);
+      if (!condition) continue;
+      std::vector<Setting> others = rows_[row].settings;
+      std::erase(others, *condition);
+      const std::string name =
+          printable(name_of_row(comparison_.by_scenario ? scenario_of(comparison_, rows_[row]) : "", others));
+      if (!series.contains(name)) names.push_back(name);
+      series[name].push_back(row);
     }
-    for (const std::string& setting : settings)
-      if (by_setting[setting].size() > 1)
+    for (const std::string& name : names)
+      if (series[name].size() > 1)
         choice_.reaches.push_back(
-            fmt::format("{} {}.", setting.empty() ? "The scenario" : setting, reach_of(by_setting[setting])));
+            fmt::format("{} {}.", name.empty() ? "The scenario" : name, reach_of(series[name])));
   }
 
   const Comparison& comparison_;
@@ -208,7 +237,8 @@ std::optional<RowCost> cost_of(const Row& row) {
   if (outcome.programs)
     if (const std::optional<measure::Tally> bytes = outcome.programs->tally_of(kCostOfServers);
         bytes && bytes->count > 0)
-      return RowCost{static_cast<double>(bytes->sum) / static_cast<double>(bytes->count), "bytes per run"};
+      return RowCost{std::round(static_cast<double>(bytes->sum) / static_cast<double>(bytes->count)),
+                     "bytes per run"};
   if (outcome.versions.empty() || row.result.scenario.programs.server) return {};
   return RowCost{measure::summarize(outcome).per_version,
                  outcome.programs ? "messages per write" : "messages per version"};

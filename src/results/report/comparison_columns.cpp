@@ -39,10 +39,12 @@ std::string difference_cell(const Row& row) {
   return text;
 }
 
+constexpr std::string_view kRateWithin = "commit_rate(within = \"";
+
 std::string short_name_of(const std::string& metric) {
   if (metric == "commit_rate") return "commits";
-  if (constexpr std::string_view kWithin = "commit_rate(within = \""; metric.starts_with(kWithin))
-    return "within " + metric.substr(kWithin.size(), metric.rfind('"') - kWithin.size());
+  if (metric.starts_with(kRateWithin))
+    return "within " + metric.substr(kRateWithin.size(), metric.rfind('"') - kRateWithin.size());
   if (metric == "coverage") return "nodes reached";
   if (metric == "messages.sent") return "messages";
   return printable(metric.starts_with("commit_latency.") ? metric.substr(metric.find('.') + 1) : metric);
@@ -157,6 +159,8 @@ class ColumnList {
 
   void show_bounded(const BoundedMetric& metric) {
     if (metric.is_plain() && keep(metric.name)) return;
+    if (const auto mean = std::ranges::find(all_, metric.name, &ComparisonColumn::metric); mean != all_.end())
+      mean->head.rank = kRankOfDetails;
     add(
         {metric.heading(), Align::right},
         [&](const Row& row) {
@@ -172,7 +176,10 @@ class ColumnList {
         comparison_.rows, [&](const Row& row) { return change_in(row, metric) != nullptr; });
     if (keep(metric) || compared == comparison_.rows.end()) return;
     const regression::Change& first = *change_in(*compared, metric);
-    if (first.kind == regression::Kind::signature) return;  // The column "passing runs" has it.
+    // The column "passing runs" and those of the bounds have these.
+    if (first.kind == regression::Kind::signature ||
+        (first.kind == regression::Kind::bound && !metric.starts_with(kRateWithin)))
+      return;
     add({short_name_of(metric), Align::right}, [&](const Row& row) {
       const regression::Change* const change = change_in(row, metric);
       return row.reference       ? shown_value(first, first.before)

@@ -151,8 +151,8 @@ std::string ends_of(const std::vector<const Row*>& rows, const std::string& key,
 Slide::Point::Mark mark_of_row(const Choice& choice, std::size_t row) {
   using Mark = Slide::Point::Mark;
   if (choice.rows.empty()) return Mark::plain;
-  if (choice.rows[row].is_cheapest) return Mark::cheapest;
-  return choice.rows[row].fit >= BoundsFit::likely_met ? Mark::plain : Mark::missed;
+  const BoundsFit fit = choice.rows[row].fit;
+  return fit == BoundsFit::met ? Mark::plain : fit == BoundsFit::missed ? Mark::missed : Mark::undecided;
 }
 
 /// "loss-30, 50 nodes". Leaves out what differs between the rows.
@@ -268,7 +268,9 @@ Slide slide_of(const Comparison& comparison) {
     if (has_rate && !verdict::CommitRate(row.result.outcome).value()) continue;
     const auto [line, is_new] = lines.try_emplace(line_of(comparison, row, key), slide.lines.size());
     if (is_new) slide.lines.push_back({line_of(comparison, row, key, &labels)});
-    Slide::Point point = {.x = axis.position(values[i]), .mark = mark_of_row(choice, i)};
+    Slide::Point point = {.x = axis.position(values[i]),
+                          .mark = mark_of_row(choice, i),
+                          .is_cheapest = slide.has_bounds && choice.rows[i].is_cheapest};
     for (const PlottedMetric& metric : metrics) point.values.push_back(metric.values[i]);
     slide.lines[line->second].points.push_back(std::move(point));
     all_losses.push_back(losses_without_cuts(row.result));
@@ -289,7 +291,7 @@ Slide slide_of(const Comparison& comparison) {
 
   if (!choice.headline.empty()) {
     slide.headline = choice.headline;
-    slide.below = with_measured_losses(fmt::format("{} ", fmt::join(choice.sentences, " ")), slide);
+    slide.below = with_measured_losses(choice.of_headline + ' ', slide);
   } else if (figures_in(comparison).empty() || !tell_worse_row(comparison, key, labels, slide)) {
     slide.headline =
         has_rate ? ends_of(rows_of_first, key, values_of_first, labels.at(key))
@@ -328,7 +330,7 @@ Slide slide_of(const Limit& limit) {
     const std::string time = time_limit_of(limit);
     panel.title = fmt::format("{} that commit{}{}", limit.of_programs ? "writes" : "versions",
                               time.empty() ? "" : " ", time);
-    if (limit.goal) panel.bounds = {limit.goal->bound};
+    if (limit.goal) panel.bounds = {{limit.goal->bound, limit.goal->at_least}};
   }
   slide.lines.push_back({"", points_of(limit.rows, axis)});
   if (limit.next) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "results/report/bounds.hpp"
 #include "results/report/comparison.hpp"
 #include "results/report/limit.hpp"
 #include "results/verdict/intervals.hpp"
@@ -22,18 +23,19 @@ struct Slide {
 
     std::string title;
     Unit unit;
-    std::vector<double> bounds = {};  ///< Each one gets a line.
+    std::vector<MetricBound> bounds = {};  ///< Each one gets a line.
   };
   struct Value {
     double value;                                    ///< It may be infinite.
     std::optional<verdict::Interval> interval = {};  ///< the true rate lies there in 19 of 20 cases
   };
   struct Point {
-    enum class Mark : std::uint8_t { plain, missed, cheapest };
+    enum class Mark : std::uint8_t { plain, missed, undecided };
 
     double x;
     std::vector<std::optional<Value>> values = {};  ///< one for each panel; nothing: it is unknown
     Mark mark = Mark::plain;
+    bool is_cheapest = false;
   };
   struct Line {
     std::string name;  ///< "gossip.fanout 4"; empty: there is only one line

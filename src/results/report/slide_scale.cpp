@@ -21,7 +21,8 @@ double round_step(double least) {
 }  // namespace
 
 ValueScale::ValueScale(const Slide& slide, std::size_t panel) : unit_(slide.panels[panel].unit) {
-  std::vector<double> values = slide.panels[panel].bounds;
+  std::vector<double> values;
+  for (const MetricBound& bound : slide.panels[panel].bounds) values.push_back(bound.value);
   for (const Slide::Line& line : slide.lines)
     for (const Slide::Point& point : line.points)
       if (const std::optional<Slide::Value>& each = point.values[panel]; each && std::isfinite(each->value))

@@ -81,13 +81,18 @@ std::string paragraph(std::string_view kind, double x, double& y, double height,
 }
 
 std::string marker(double x, double y, PointMark mark, const std::string& colour, bool is_infinite = false) {
-  const std::string paint =
-      fmt::format(R"({} stroke="{}" stroke-width="3")",
-                  mark == PointMark::missed ? R"(class="hollow")" : "fill=\"" + colour + '"', colour);
-  const std::string circle = fmt::format(R"(<circle cx="{:.1f}" cy="{:.1f}")", x, y);
-  return (is_infinite ? fmt::format("<path d=\"M{:.1f} {:.1f}l8 14h-16z\" {}/>\n", x, y - 9, paint)
-                      : fmt::format("{} r=\"6\" {}/>\n", circle, paint)) +
-         (mark == PointMark::cheapest ? circle + " r=\"15\" class=\"ring\"/>\n" : "");
+  const std::string fill =
+      mark == PointMark::missed ? R"(class="hollow")"
+      : mark == PointMark::undecided
+          ? fmt::format(R"(fill="{}" fill-opacity="0.35" stroke-dasharray="3 3")", colour)
+          : fmt::format(R"(fill="{}")", colour);
+  const std::string shape = is_infinite ? fmt::format(R"(path d="M{:.1f} {:.1f}l8 14h-16z")", x, y - 9)
+                                        : fmt::format(R"(circle cx="{:.1f}" cy="{:.1f}" r="6")", x, y);
+  return fmt::format("<{} {} stroke=\"{}\" stroke-width=\"3\"/>\n", shape, fill, colour);
+}
+
+std::string ring(double x, double y) {
+  return fmt::format("<circle class=\"ring\" cx=\"{:.1f}\" cy=\"{:.1f}\" r=\"15\"/>\n", x, y);
 }
 
 /// Draws one panel between four edges.
@@ -114,17 +119,19 @@ class PanelPainter {
 
   std::string draw() const {
     std::string svg = grid() + (slide_.breaking ? breaking_point(*slide_.breaking) : "");
-    for (const double bound : slide_.panels[panel_].bounds)
-      svg += fmt::format("<path class=\"bound\" d=\"M{:.1f} {:.1f}H{:.1f}\"/>\n", left_, y_of(bound), right_);
+    for (const MetricBound& bound : slide_.panels[panel_].bounds)
+      svg += fmt::format("<path class=\"bound\" d=\"M{:.1f} {:.1f}H{:.1f}\"/>\n", left_, y_of(bound.value),
+                         right_);
     for (std::size_t line = 0; line < slide_.lines.size(); ++line) svg += curve(line);
     return svg;
   }
 
   std::string title() const {
     std::string text = slide_.panels[panel_].title;
-    const char* lead = " (bound: ";
-    for (const double bound : slide_.panels[panel_].bounds)
-      text += std::exchange(lead, ", ") + scale_.format(bound);
+    const char* lead = " (bound ";
+    for (const MetricBound& bound : slide_.panels[panel_].bounds)
+      text += fmt::format("{}{}{}", std::exchange(lead, ", "), bound.is_lower ? "≥" : "≤",
+                          scale_.format(bound.value));
     return slide_.panels[panel_].bounds.empty() ? text : text + ')';
   }
 
@@ -183,6 +190,7 @@ class PanelPainter {
         bars +=
             fmt::format("M{:.1f} {:.1f}V{:.1f}", x, y_of(value->interval->low), y_of(value->interval->high));
       markers += marker(x, y_of(value->value), point.mark, colour, !is_joined);
+      if (point.is_cheapest) markers += ring(x, y_of(value->value));
     }
     const auto stroke = [&](const std::string& data, std::string_view look) {
       return data.empty()
@@ -232,11 +240,13 @@ std::string legend_of(const Slide& slide, double& y) {
     x += length;
   };
   bool has_cheapest = false;
+  bool has_undecided = false;
   bool has_infinite = false;
   for (std::size_t line = 0; line < slide.lines.size(); ++line) {
     if (!slide.lines[line].name.empty()) add(slide.lines[line].name, PointMark::plain, colour_of_line(line));
     for (const Slide::Point& point : slide.lines[line].points) {
-      has_cheapest |= point.mark == PointMark::cheapest;
+      has_cheapest |= point.is_cheapest;
+      has_undecided |= point.mark == PointMark::undecided;
       for (const std::optional<Slide::Value>& each : point.values)
         has_infinite |= each && std::isinf(each->value);
     }
@@ -247,7 +257,11 @@ std::string legend_of(const Slide& slide, double& y) {
     add("meets all bounds", PointMark::plain, grey);
     add("does not", PointMark::missed, grey);
   }
-  if (has_cheapest) add("cheapest that meets them", PointMark::cheapest, grey);
+  if (has_undecided) add("not proven", PointMark::undecided, grey);
+  if (has_cheapest) {
+    add("cheapest", PointMark::plain, grey);
+    svg += ring(x - width_of_text("cheapest") - 54, y - 7);
+  }
   if (has_infinite) add("never, or after the deadline", PointMark::plain, grey, true);
   return svg;
 }
