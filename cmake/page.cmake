@@ -13,7 +13,7 @@ foreach(module IN LISTS modules)
   string(REGEX REPLACE "(^|\n)export " "\\1" text "${text}")
   string(APPEND script "std::string_view(R\"PAGE(${text})PAGE\"),\n")
 endforeach()
-file(WRITE ${OUTPUT} "#include \"results/page/assets.hpp\"
+file(WRITE ${OUTPUT} "#include \"report/page/assets.hpp\"
 
 namespace hearsay::page {
 

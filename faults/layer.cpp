@@ -49,7 +49,7 @@ bool picks_matter(const std::vector<const scenario::Fault*>& faults, bool nodes_
   return picks.size() + (nodes_differ ? 1 : 0) > 1;
 }
 
-void add_counts(const MessageRule& rule, measure::Evidence& evidence) {
+void add_counts(const MessageRule& rule, metrics::Evidence& evidence) {
   const double expected = static_cast<double>(rule.eligible()) * rule.fault().chance().value_or(1);
   evidence.eligible += rule.eligible();
   evidence.hit += rule.hit();
@@ -94,7 +94,7 @@ void Layer::add(const scenario::Fault& rule, Tick since, std::uint64_t opening) 
     evidence_.push_back({.name = rule.name, .kind = rule.kind});
     opens_.push_back(kNever);
   }
-  measure::Evidence& evidence = evidence_[index];
+  metrics::Evidence& evidence = evidence_[index];
   evidence.kind = rule.kind;
   evidence.on_nodes = kind.on_nodes != nullptr;
   if (scenario::is_cued(rule)) return;
@@ -289,7 +289,7 @@ void Layer::act(Tick now, NodeControl& control, bool unsettled) {
       const std::uint64_t acted = rule.fault->act(now, control);
       acting_ = kGoesOn;
       if (acted == 0) continue;
-      measure::Evidence& evidence = evidence_[rule.index];
+      metrics::Evidence& evidence = evidence_[rule.index];
       evidence.eligible += acted;
       (unsettled ? evidence.hit : rule.uncounted) += acted;
       evidence.add_time(now);
@@ -320,8 +320,8 @@ bool Layer::may_kill() const {
   return std::ranges::any_of(node_rules_, [](const NodeRule& rule) { return rule.fault->kills(); });
 }
 
-std::vector<measure::Evidence> Layer::evidence(Tick end) const {
-  std::vector<measure::Evidence> all = evidence_;
+std::vector<metrics::Evidence> Layer::evidence(Tick end) const {
+  std::vector<metrics::Evidence> all = evidence_;
   for (std::size_t i = 0; i < all.size(); ++i) {
     all[i].opened = opens_[i] <= end;
     if (all[i].opened) all[i].began = opens_[i];
@@ -329,7 +329,7 @@ std::vector<measure::Evidence> Layer::evidence(Tick end) const {
     if (all[i].on_nodes) all[i].expected_hits = static_cast<double>(all[i].eligible);
   }
   for (const MessageRule& rule : message_rules_) {
-    measure::Evidence& evidence = all[rule.index()];
+    metrics::Evidence& evidence = all[rule.index()];
     add_counts(rule, evidence);
     if (rule.limited()) continue;  // with a limit, the hits do not depend on chance alone
     evidence.chance = rule.fault().chance();

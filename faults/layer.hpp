@@ -14,8 +14,8 @@
 #include "faults/fault.hpp"
 #include "faults/message_rule.hpp"
 #include "faults/window.hpp"
-#include "measure/event.hpp"
-#include "measure/outcome.hpp"
+#include "metrics/event.hpp"
+#include "metrics/outcome.hpp"
 
 namespace hearsay::faults {
 
@@ -87,8 +87,8 @@ class Layer {
       const std::size_t index = find_evidence(fault.name);
       const bool opens = window.opening(at).has_value();
       if (evidence_[index].off || opens == window.opening(at - 1).has_value()) continue;
-      each(measure::Event{.at = at,
-                          .kind = opens ? measure::Event::Kind::open : measure::Event::Kind::close,
+      each(metrics::Event{.at = at,
+                          .kind = opens ? metrics::Event::Kind::open : metrics::Event::Kind::close,
                           .fate = static_cast<Fate>(index + 1)});
     }
   }
@@ -123,7 +123,7 @@ class Layer {
   void open(const scenario::Fault& rule, std::uint64_t opening);
 
   /// The evidence of all faults, in file order. The run ended at `end`.
-  std::vector<measure::Evidence> evidence(Tick end) const;
+  std::vector<metrics::Evidence> evidence(Tick end) const;
 
  private:
   bool cuts(NodeId from, NodeId to, Tick at, bool with_error);
@@ -153,7 +153,7 @@ class Layer {
   std::vector<scenario::Fault> in_force_;
   std::vector<MessageRule> message_rules_;  // without rules that are off
   std::vector<NodeRule> node_rules_;
-  std::vector<measure::Evidence> evidence_;  // by rule index; message rules in force keep their own counts
+  std::vector<metrics::Evidence> evidence_;  // by rule index; message rules in force keep their own counts
   std::vector<Tick> opens_;                  // when each fault first opens
   // Between these two instants, no window opens or closes, and only the rules in `open_` are open. So no
   // other rule judges messages, however many there are.

@@ -11,7 +11,7 @@
 #include "faults/fault.hpp"
 #include "faults/selection.hpp"
 #include "faults/window.hpp"
-#include "measure/outcome.hpp"
+#include "metrics/outcome.hpp"
 
 namespace hearsay::faults {
 
@@ -50,7 +50,7 @@ class MessageRule {
 
   std::uint64_t eligible() const { return eligible_count_; }
   std::uint64_t hit() const { return hits_; }
-  const measure::HitUnits& units() const { return units_; }
+  const metrics::HitUnits& units() const { return units_; }
 
   /// How many messages the rule may hit in all.
   std::uint64_t limit() const { return limit_; }
@@ -75,7 +75,7 @@ class MessageRule {
   std::uint64_t limit_;
   std::uint64_t eligible_count_ = 0;
   std::uint64_t hits_ = 0;
-  measure::HitUnits units_;
+  metrics::HitUnits units_;
   std::vector<std::uint8_t> eligible_;  // marks for the messages of a batch
   std::vector<std::uint8_t> one_;       // marks that pick a single message
 };

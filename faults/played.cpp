@@ -15,14 +15,14 @@ namespace {
 
 /// Whether a random kill has drawn a node that was down, so that its first draw does not name its victims.
 bool draws_again(const scenario::Fault& rule, const scenario::Scenario& scenario,
-                 const measure::Journal& journal) {
+                 const metrics::Journal& journal) {
   if (kind_of(rule).takes_down == nullptr || !rule.has("nodes") ||
       !rule.get<scenario::Selector>("nodes").drawn_anew())
     return false;
   Selection drawn(rule.get<scenario::Selector>("nodes"),
                   context_of(rule, scenario.seed, scenario.cluster.nodes), "nodes");
   return std::ranges::any_of(drawn.nodes(0), [&](NodeId node) {
-    return std::ranges::none_of(journal.lives, [&](const measure::Journal::Life& life) {
+    return std::ranges::none_of(journal.lives, [&](const metrics::Journal::Life& life) {
       return life.node == node && life.starts <= rule.window.at && life.ends >= rule.window.at;
     });
   });
@@ -30,7 +30,7 @@ bool draws_again(const scenario::Fault& rule, const scenario::Scenario& scenario
 
 }  // namespace
 
-scenario::Fault rule_of(const measure::Journal::Step& step, const scenario::Scenario& scenario) {
+scenario::Fault rule_of(const metrics::Journal::Step& step, const scenario::Scenario& scenario) {
   scenario::Fault rule = scenario.faults.at(step.fault - 1U);
   rule.window.at = step.at;
   rule.when.reset();
@@ -50,10 +50,10 @@ std::string narration_of(const scenario::Fault& rule, const scenario::Scenario& 
              : Wording(rule, scenario).in(std::string(kind.narration));
 }
 
-std::vector<Instruction> instructions_for(const measure::Journal& journal, const scenario::Scenario& scenario,
+std::vector<Instruction> instructions_for(const metrics::Journal& journal, const scenario::Scenario& scenario,
                                           Tick end) {
   std::vector<Instruction> all;
-  for (const measure::Journal::Step& step : journal.steps) {
+  for (const metrics::Journal::Step& step : journal.steps) {
     if (step.at > end) continue;
     const scenario::Fault rule = rule_of(step, scenario);
     std::string text = Wording(rule, scenario, !draws_again(rule, scenario, journal)).instruction() + '.';

@@ -4,7 +4,7 @@ include(GoogleTest)
 
 # What all test programs share: exact laws to compare measured figures with, and precompiled headers. Test
 # programs are the greater part of the build, so they must compile fast: hardly optimised, and under the
-# sanitizers without line numbers and the most expensive checks of pointers. The rooms are built as usual.
+# sanitizers without line numbers and the most expensive checks of pointers. The modules are built as usual.
 add_library(hearsay_test_support STATIC support/exact_binomial.cpp
                                         support/uniformity.cpp support/kolmogorov_smirnov.cpp
                                         support/fisher.cpp support/socket.cpp support/chi_square.cpp
@@ -21,7 +21,7 @@ if(HEARSAY_SANITIZE)
   target_compile_options(hearsay_test_support PUBLIC -g0 -fno-sanitize=null,alignment,vptr)
   target_compile_definitions(hearsay_test_support PUBLIC HEARSAY_SANITIZED)
 endif()
-if(HEARSAY_CHOSEN_ROOMS)
+if(HEARSAY_CHOSEN_MODULES)
   compile_together(hearsay_test_support)
 endif()
 
@@ -33,13 +33,13 @@ if(HEARSAY_LINT)
   list(TRANSFORM not_linted PREPEND ${PROJECT_SOURCE_DIR}/)
 endif()
 
-# tests(ROOM [THREADS] IN group USES libraries...): adds the files tests/ROOM/*.cpp to a test program, and sets
-# ROOM_tests to its name. In the debug build each room has its own program. The other presets compile a whole
-# group as one file, since most of the time goes into templates that the rooms share. The thread sanitizer
-# takes only the rooms with THREADS.
-function(tests room)
+# tests(MODULE [THREADS] IN group USES libraries...): adds the files tests/MODULE/*.cpp to a test program, and sets
+# MODULE_tests to its name. In the debug build each module has its own program. The other presets compile a whole
+# group as one file, since most of the time goes into templates that the modules share. The thread sanitizer
+# takes only the modules with THREADS.
+function(tests module)
   cmake_parse_arguments(TESTS "THREADS" "IN" "USES" ${ARGN})
-  set(program ${room}_tests)
+  set(program ${module}_tests)
   if(HEARSAY_SANITIZE STREQUAL "thread" AND NOT TESTS_THREADS)
     add_executable(${program} EXCLUDE_FROM_ALL)
   elseif(CMAKE_UNITY_BUILD)
@@ -48,11 +48,11 @@ function(tests room)
   if(NOT TARGET ${program})
     test_program(${program} ${TESTS_IN})
   endif()
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/*.cpp)
+  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${module}/*.cpp)
   list(REMOVE_ITEM sources ${not_linted})
   target_sources(${program} PRIVATE ${sources})
   target_link_libraries(${program} PRIVATE ${TESTS_USES})
-  set(${room}_tests ${program} PARENT_SCOPE)
+  set(${module}_tests ${program} PARENT_SCOPE)
 endfunction()
 
 # tools/test runs the tests without a label. .ci/run adds those with `gate`, and .ci/release those with `slow`.
@@ -108,14 +108,14 @@ endfunction()
 tests(house     IN inner)
 tests(base      IN inner USES hearsay_base)
 tests(scenario  IN inner USES hearsay_scenario)
-tests(measure   IN inner USES hearsay_measure)
+tests(measure   IN inner USES hearsay_metrics)
 tests(faults    IN inner USES hearsay_faults hearsay_protocol)
 tests(sim       IN inner USES hearsay_sim hearsay_theory)
 tests(engine    IN inner USES hearsay_sim hearsay_theory)
 tests(theory    IN inner USES hearsay_theory hearsay_faults hearsay_protocol)
 tests(verdict   IN inner USES hearsay_verdict)
 tests(regression IN inner USES hearsay_regression)
-tests(search    IN outer USES hearsay_search hearsay_runner)
+tests(testgen   IN outer USES hearsay_testgen hearsay_runner)
 tests(checks    IN inner USES hearsay_checks ${json})
 tests(baseline  IN inner USES hearsay_baseline)
 tests(control   IN outer USES hearsay_control hearsay_protocol ${json})
@@ -123,11 +123,13 @@ tests(report    IN outer USES hearsay_report ${json} pugixml::pugixml)
 tests(page      IN outer USES hearsay_page hearsay_sim ${json})
 tests(runner    IN outer USES hearsay_runner THREADS)
 tests(store     IN outer USES hearsay_store THREADS)
-tests(live      IN outer USES hearsay_live hearsay_theory ${json} CURL::libcurl PkgConfig::EVENT THREADS)
-tests(worlds    IN outer USES hearsay_sim hearsay_live)
+tests(live      IN outer USES hearsay_http_nodes hearsay_theory ${json} CURL::libcurl PkgConfig::EVENT THREADS)
+tests(worlds    IN outer USES hearsay_sim hearsay_http_nodes)
 tests(host      IN outer USES hearsay_host)
-tests(programs  IN outer USES hearsay_drafting hearsay_programs hearsay_runner)
-tests(questions IN outer USES hearsay_questions hearsay_store ${json})
+tests(harness   IN outer USES hearsay_drafting hearsay_harness hearsay_runner)
+tests(triage    IN outer USES hearsay_compare hearsay_search ${json})
+tests(compare   IN outer USES hearsay_compare hearsay_search ${json})
+tests(search    IN outer USES hearsay_compare hearsay_search hearsay_store ${json})
 tests(cli       IN commands USES hearsay_cli ${json})
 if(NOT HEARSAY_LINT)
   target_sources(${engine_tests} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/sim/any_scenario.cpp)

@@ -25,8 +25,8 @@
 #include "cli/input/unknown_word.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/print.hpp"
-#include "engine/protocol/protocols.hpp"
 #include "faults/kinds.hpp"
+#include "gossip/protocol/protocols.hpp"
 #include "runner/memory.hpp"
 
 namespace hearsay::cli {

@@ -2,8 +2,8 @@
 
 #include <string>
 
-#include "results/report/conclusion.hpp"
-#include "results/verdict/verdict.hpp"
+#include "report/conclusion.hpp"
+#include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
 

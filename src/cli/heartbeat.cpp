@@ -15,7 +15,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/print.hpp"
-#include "programs/host/guard.hpp"
+#include "host/guard.hpp"
 
 namespace hearsay::cli {
 

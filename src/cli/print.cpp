@@ -14,7 +14,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
-#include "results/report/table.hpp"
+#include "report/table.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "measure/effort.hpp"
+#include "metrics/effort.hpp"
 #include "runner/runner.hpp"
 
 namespace hearsay::runner {
@@ -9,7 +9,7 @@ namespace hearsay::runner {
 class CountingRunner final : public Runner {
  public:
   /// Both must outlive this object.
-  CountingRunner(Runner& next, measure::Effort& effort) : next_(next), effort_(effort) {}
+  CountingRunner(Runner& next, metrics::Effort& effort) : next_(next), effort_(effort) {}
 
   /// For a caller that may discard a result. It calls `count` for the others.
   Runner& uncounted() { return next_; }
@@ -42,7 +42,7 @@ class CountingRunner final : public Runner {
 
  private:
   Runner& next_;
-  measure::Effort& effort_;
+  metrics::Effort& effort_;
 };
 
 }  // namespace hearsay::runner

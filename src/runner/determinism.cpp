@@ -12,9 +12,9 @@
 #include "base/check.hpp"
 #include "base/errors.hpp"
 #include "base/shown.hpp"
-#include "measure/event_digest.hpp"
-#include "measure/journal.hpp"
-#include "results/report/trace.hpp"
+#include "metrics/event_digest.hpp"
+#include "metrics/journal.hpp"
+#include "report/trace.hpp"
 #include "runner/listening.hpp"
 
 namespace hearsay::runner {
@@ -31,7 +31,7 @@ std::string next_line(const File& file) {
 }
 
 /// The file is ready to be read from its start.
-File trace_of(const scenario::Scenario& scenario, const std::function<void(measure::EventSink&)>& run) {
+File trace_of(const scenario::Scenario& scenario, const std::function<void(metrics::EventSink&)>& run) {
   File file(std::tmpfile(), &std::fclose);
   if (file == nullptr)
     throw CannotRun("cannot create a temporary file: " + std::generic_category().message(errno));
@@ -47,7 +47,7 @@ std::string shown(const std::string& line) { return line.empty() ? "(the trace h
 /// Runs the scenario twice more, and says how the two traces differ.
 std::string explanation(const Run& run, const scenario::Scenario& scenario, engine::Observer& observer) {
   bool interrupted = false;
-  const auto once = [&](measure::EventSink& sink) {
+  const auto once = [&](metrics::EventSink& sink) {
     Listening listening(observer, sink);
     interrupted |= run(scenario, listening).interrupted;
   };
@@ -60,18 +60,18 @@ std::string explanation(const Run& run, const scenario::Scenario& scenario, engi
 }
 
 /// The outcome of a run, with the digest of its events.
-measure::Outcome digested(const Run& run, const scenario::Scenario& scenario, engine::Observer& observer) {
-  measure::EventDigest digest;
+metrics::Outcome digested(const Run& run, const scenario::Scenario& scenario, engine::Observer& observer) {
+  metrics::EventDigest digest;
   Listening listening(observer, digest);
-  measure::Outcome outcome = run(scenario, listening);
+  metrics::Outcome outcome = run(scenario, listening);
   outcome.trace_digest = digest.digest();
   return outcome;
 }
 
-using Messages = std::vector<measure::Journal::Message>;
+using Messages = std::vector<metrics::Journal::Message>;
 
 /// Shows the part of a message in which it differs from the `other` one.
-std::string shown(const measure::Journal::Message& message, const measure::Journal::Message& other) {
+std::string shown(const metrics::Journal::Message& message, const metrics::Journal::Message& other) {
   constexpr std::size_t kContext = 16;
   const auto seconds = [](Tick time) { return fmt::format("{:.6f}s", static_cast<double>(time) / kSecond); };
   const std::string head =
@@ -101,15 +101,15 @@ std::string difference_between(const Messages& first, const Messages& second) {
 
 /// Events do not have the bytes of messages, and a journal does. A program is no part of Hearsay, so a
 /// difference is no bug of Hearsay's.
-measure::Outcome checked_programs(const Run& run, const Run& again, scenario::Scenario scenario,
+metrics::Outcome checked_programs(const Run& run, const Run& again, scenario::Scenario scenario,
                                   engine::Observer& observer) {
   scenario.programs.keeps_journal = true;
-  measure::Outcome outcome = run(scenario, observer);
+  metrics::Outcome outcome = run(scenario, observer);
   if (outcome.lag)
     throw CannotRun("--check-determinism needs virtual time, and this program runs in real time");
   if (outcome.interrupted) return outcome;
   scenario.programs.logs.clear();
-  measure::Outcome second = again(scenario, observer);
+  metrics::Outcome second = again(scenario, observer);
   outcome.interrupted = second.interrupted;
   if (outcome.interrupted) return outcome;  // the second run may not have reached a crash
   const auto& first = outcome.programs.value().journal->messages;
@@ -124,8 +124,8 @@ measure::Outcome checked_programs(const Run& run, const Run& again, scenario::Sc
 }  // namespace
 
 std::optional<Difference> first_difference(const scenario::Scenario& scenario,
-                                           const std::function<void(measure::EventSink&)>& first,
-                                           const std::function<void(measure::EventSink&)>& second) {
+                                           const std::function<void(metrics::EventSink&)>& first,
+                                           const std::function<void(metrics::EventSink&)>& second) {
   const File firsts = trace_of(scenario, first);
   const File seconds = trace_of(scenario, second);
   for (std::uint64_t line = 1;; ++line) {
@@ -140,9 +140,9 @@ Run checked(Run run, Run again) {
   return [run = std::move(run), again = std::move(again)](const scenario::Scenario& scenario,
                                                           engine::Observer& observer) {
     if (!scenario.programs.command.empty()) return checked_programs(run, again, scenario, observer);
-    measure::Outcome outcome = digested(run, scenario, observer);
+    metrics::Outcome outcome = digested(run, scenario, observer);
     if (outcome.interrupted) return outcome;
-    measure::Outcome second = digested(again, scenario, observer);
+    metrics::Outcome second = digested(again, scenario, observer);
     if (second.interrupted) return second;
     if (outcome.trace_digest == second.trace_digest) return outcome;
     throw Bug(fmt::format("seed {} gave two different traces, with the digests {} and {}; {}", scenario.seed,

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "measure/event.hpp"
+#include "metrics/event.hpp"
 #include "runner/repeat.hpp"
 
 namespace hearsay::runner {
@@ -28,7 +28,7 @@ struct Difference {
 /// Compares the events that two runs of a scenario tell their sinks. Writes both traces to temporary files.
 /// Throws CannotRun if there is no room for them.
 std::optional<Difference> first_difference(const scenario::Scenario& scenario,
-                                           const std::function<void(measure::EventSink&)>& first,
-                                           const std::function<void(measure::EventSink&)>& second);
+                                           const std::function<void(metrics::EventSink&)>& first,
+                                           const std::function<void(metrics::EventSink&)>& second);
 
 }  // namespace hearsay::runner

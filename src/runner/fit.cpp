@@ -23,10 +23,10 @@
 
 #include "base/errors.hpp"
 #include "base/free_memory.hpp"
-#include "models/sim/simulation.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/memory.hpp"
 #include "runner/progress.hpp"
+#include "sim/simulation.hpp"
 
 namespace hearsay::runner {
 namespace {
@@ -230,7 +230,7 @@ double measured_once(const scenario::Scenario& scenario, const Fit& how, double 
 }  // namespace
 
 std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t most, Fit how) {
-  constexpr double kPerResult = 2 * sizeof(measure::VersionRecord);  // a list needs room to grow
+  constexpr double kPerResult = 2 * sizeof(metrics::VersionRecord);  // a list needs room to grow
   constexpr double kPerMessage = 256;                                // at most
   end_when_memory_runs_out();
   static const double limit = memory_limit();  // read once, since a sweep asks for each of its rows

@@ -5,8 +5,8 @@
 
 #include "base/ids.hpp"
 #include "base/time.hpp"
-#include "engine/observer.hpp"
-#include "measure/event.hpp"
+#include "gossip/engine/observer.hpp"
+#include "metrics/event.hpp"
 
 namespace hearsay::runner {
 
@@ -26,27 +26,27 @@ class Forwarding : public Base {
     next_.lost(version, holding, required);
   }
   void progress(const engine::Progress& progress) override { next_.progress(progress); }
-  measure::EventSink* events() override { return next_.events(); }
+  metrics::EventSink* events() override { return next_.events(); }
   bool interrupted() override { return next_.interrupted(); }
-  std::optional<Duration> recall(const measure::Lesson& lesson) override { return next_.recall(lesson); }
+  std::optional<Duration> recall(const metrics::Lesson& lesson) override { return next_.recall(lesson); }
 
  protected:
   Base& next_;
 };
 
 /// An observer that passes the events of a run to a sink, and everything to another observer.
-class Listening : public Forwarding<>, private measure::EventSink {
+class Listening : public Forwarding<>, private metrics::EventSink {
  public:
   /// `observer` and `sink` must outlive this object.
-  Listening(engine::Observer& observer, measure::EventSink& sink) : Forwarding(observer), sink_(sink) {}
+  Listening(engine::Observer& observer, metrics::EventSink& sink) : Forwarding(observer), sink_(sink) {}
 
-  measure::EventSink* events() override {
+  metrics::EventSink* events() override {
     its_sink_ = next_.events();
     return this;
   }
 
  private:
-  void happened(const measure::Event& event) override {
+  void happened(const metrics::Event& event) override {
     sink_.happened(event);
     if (its_sink_ != nullptr) its_sink_->happened(event);
   }
@@ -55,8 +55,8 @@ class Listening : public Forwarding<>, private measure::EventSink {
     if (its_sink_ != nullptr) its_sink_->reached(now);
   }
 
-  measure::EventSink& sink_;
-  measure::EventSink* its_sink_ = nullptr;  // the sink of the other observer; null: it has none
+  metrics::EventSink& sink_;
+  metrics::EventSink* its_sink_ = nullptr;  // the sink of the other observer; null: it has none
 };
 
 }  // namespace hearsay::runner

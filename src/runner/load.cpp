@@ -6,15 +6,15 @@
 #include <utility>
 
 #include "base/units.hpp"
-#include "engine/protocol/protocols.hpp"
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
 #include "faults/heal.hpp"
 #include "faults/kinds.hpp"
-#include "programs/checks/flaws.hpp"
-#include "programs/checks/kinds.hpp"
-#include "programs/workload/kinds.hpp"
-#include "results/verdict/during.hpp"
-#include "results/verdict/verdict.hpp"
+#include "gossip/protocol/protocols.hpp"
 #include "runner/worlds.hpp"
+#include "verdict/during.hpp"
+#include "verdict/verdict.hpp"
+#include "workload/kinds.hpp"
 
 namespace hearsay::runner {
 namespace {

@@ -6,11 +6,11 @@
 #include <mutex>
 #include <utility>
 
-#include "results/verdict/verdict.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/listening.hpp"
 #include "runner/runs_at_once.hpp"
 #include "runner/worlds.hpp"
+#include "verdict/verdict.hpp"
 
 namespace hearsay::runner {
 namespace {
@@ -23,7 +23,7 @@ class SignalWatch final : public Forwarding<Watch> {
   void done(std::uint32_t runs) override { next_.done(runs); }
   bool skips(std::size_t index) override { return next_.skips(index); }
   bool may_skip(std::size_t index) override { return next_.may_skip(index); }
-  measure::Memory& memory_of(std::size_t index) override { return next_.memory_of(index); }
+  metrics::Memory& memory_of(std::size_t index) override { return next_.memory_of(index); }
 
   bool interrupted() override { return runner::interrupted() || next_.interrupted(); }
 };
@@ -54,8 +54,8 @@ class OverloadWatch final : public Forwarding<> {
   std::function<void()> on_overload_;
 };
 
-measure::Outcome run_in_its_world(const scenario::Scenario& scenario, engine::Observer& observer) {
-  measure::Outcome outcome = world_named(scenario.world).run(scenario, observer);
+metrics::Outcome run_in_its_world(const scenario::Scenario& scenario, engine::Observer& observer) {
+  metrics::Outcome outcome = world_named(scenario.world).run(scenario, observer);
   outcome.facts = verdict::facts_of(scenario, outcome);
   return outcome;
 }

@@ -121,7 +121,7 @@ class Repeater {
   std::uint32_t next_look_ = 1;       // after how many runs to ask `enough_` again
   std::atomic<std::uint32_t> limit_;  // how many of the first runs count; read without the lock
   InOrder<Runs> ended_;
-  std::optional<measure::Outcome> merged_;
+  std::optional<metrics::Outcome> merged_;
   std::exception_ptr thrown_;
 };
 

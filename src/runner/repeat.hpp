@@ -7,14 +7,14 @@
 #include <functional>
 #include <optional>
 
-#include "engine/observer.hpp"
-#include "measure/outcome.hpp"
+#include "gossip/engine/observer.hpp"
+#include "metrics/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::runner {
 
 /// Runs a scenario once, from start to end.
-using Run = std::function<measure::Outcome(const scenario::Scenario& scenario, engine::Observer& observer)>;
+using Run = std::function<metrics::Outcome(const scenario::Scenario& scenario, engine::Observer& observer)>;
 
 /// Watches over all runs of a scenario. With one job, each run reports to it as to any observer. With several
 /// jobs, runs only call `interrupted`, from their threads, and the oldest run also reports its progress.
@@ -31,18 +31,18 @@ class Watch : public engine::Observer {
   virtual bool may_skip(std::size_t /*index*/) { return false; }
 
   /// For `Runner::run_each`: returns what the run with this index may recall.
-  virtual measure::Memory& memory_of(std::size_t /*index*/) { return *this; }
+  virtual metrics::Memory& memory_of(std::size_t /*index*/) { return *this; }
 };
 
 /// What came of all runs of a scenario.
 struct Runs {
-  std::optional<measure::Outcome> outcome;  ///< the merged outcome of the runs that ended; nothing: none did
+  std::optional<metrics::Outcome> outcome;  ///< the merged outcome of the runs that ended; nothing: none did
   std::exception_ptr thrown;                ///< the exception that stopped the runs, if any
   Duration spent = 0;                       ///< Their wall time. It is 0 if nobody has measured it.
 };
 
 /// Returns whether the runs so far are enough. From call to call, their number grows by about a twentieth.
-using Enough = std::function<bool(const measure::Outcome& merged)>;
+using Enough = std::function<bool(const metrics::Outcome& merged)>;
 
 /// Runs `scenario` under `repeat` seeds: seed, seed + 1, …, at most `jobs` at once. Merges the runs in the
 /// order of their seeds. `run` must be safe to call from several threads at once. `repeat` and `jobs` must be

@@ -23,8 +23,8 @@ struct Task {
 /// A row that has begun and not ended.
 struct OpenRow {
   std::uint32_t next = 0;  // the run to start next
-  InOrder<measure::Outcome> ended = {};
-  std::optional<measure::Outcome> merged = {};
+  InOrder<metrics::Outcome> ended = {};
+  std::optional<metrics::Outcome> merged = {};
 };
 
 class RowRunner {
@@ -84,7 +84,7 @@ class RowRunner {
     scenario::Scenario scenario = *rows_[task.row];
     scenario::set_seed(scenario, scenario.seed + task.run);
     Share share([this] { return stopped_ || watch_.interrupted(); });
-    measure::Outcome outcome = run_(scenario, share);
+    metrics::Outcome outcome = run_(scenario, share);
     if (outcome.interrupted) return stop(task.row, nullptr);
     auto whole = ended(task, std::move(outcome));
     const bool was_last = whole.has_value();
@@ -95,14 +95,14 @@ class RowRunner {
   }
 
   /// Adds the outcome of a run. Returns the merged outcome of its row if this was the last run.
-  std::optional<measure::Outcome> ended(const Task& task, measure::Outcome&& outcome) {
+  std::optional<metrics::Outcome> ended(const Task& task, metrics::Outcome&& outcome) {
     const std::lock_guard lock(mutex_);
     OpenRow& open = open_.at(task.row);
     open.ended.add(task.run, std::move(outcome));
     while (auto next = open.ended.take()) merge_next(open.merged, *std::move(next));
     progressed_.notify_all();
     if (open.ended.taken() < repeat_) return {};
-    std::optional<measure::Outcome> whole = std::move(open.merged);
+    std::optional<metrics::Outcome> whole = std::move(open.merged);
     open_.erase(task.row);
     return whole;
   }

@@ -8,7 +8,7 @@
 #include <functional>
 #include <vector>
 
-#include "measure/outcome.hpp"
+#include "metrics/outcome.hpp"
 #include "runner/repeat.hpp"
 #include "scenario/scenario.hpp"
 
@@ -27,7 +27,7 @@ class RowWatch {
 };
 
 /// Receives the merged outcome of all runs of a row, on any thread, at any time.
-using Keep = std::function<void(std::size_t row, measure::Outcome outcome)>;
+using Keep = std::function<void(std::size_t row, metrics::Outcome outcome)>;
 
 /// Runs every row under `repeat` seeds: seed, seed + 1, …. At most `jobs` runs go on at once. They may
 /// belong to different rows, so that no processor waits for the last run of a row. The runs of a row are

@@ -3,12 +3,12 @@
 #include <utility>
 
 #include "base/errors.hpp"
-#include "results/verdict/verdict.hpp"
 #include "runner/interrupt.hpp"
+#include "verdict/verdict.hpp"
 
 namespace hearsay::runner {
 
-const measure::Outcome* outcome_unless_refused(const Runs& run, std::string* refusal) {
+const metrics::Outcome* outcome_unless_refused(const Runs& run, std::string* refusal) {
   try {
     if (run.thrown) std::rethrow_exception(run.thrown);
   } catch (const CannotRun& error) {
@@ -23,14 +23,14 @@ const measure::Outcome* outcome_unless_refused(const Runs& run, std::string* ref
 Run noting_facts(Run run, const scenario::Scenario& scenario, std::uint32_t asked) {
   return [run = std::move(run), first = scenario.seed, asked](const scenario::Scenario& one,
                                                               engine::Observer& observer) {
-    measure::Outcome outcome = run(one, observer);
+    metrics::Outcome outcome = run(one, observer);
     outcome.facts = verdict::facts_of(one, outcome);
     outcome.added = one.seed - first < asked ? 0 : 1;
     return outcome;
   };
 }
 
-std::optional<measure::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
+std::optional<metrics::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
                                            std::uint32_t runs, Watch& watch) {
   Runs all = runner.run({.scenario = scenario, .runs = runs}, watch);
   if (runner.interrupted()) return {};
@@ -39,19 +39,19 @@ std::optional<measure::Outcome> run_merged(Runner& runner, const scenario::Scena
   return std::move(all.outcome);
 }
 
-std::optional<measure::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
+std::optional<metrics::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
                                            std::uint32_t runs, Listener& listener) {
   WorkPlan plan(listener);
   Progress progress(plan, 0, runs);
   return run_merged(runner, scenario, runs, progress);
 }
 
-measure::Outcome run_once(Runner& runner, const scenario::Scenario& scenario, measure::EventSink* events) {
+metrics::Outcome run_once(Runner& runner, const scenario::Scenario& scenario, metrics::EventSink* events) {
   WithSink watch(events);
   Runs one = runner.run({.scenario = scenario, .with_events = events != nullptr}, watch);
   if (one.thrown && !runner.interrupted()) std::rethrow_exception(one.thrown);
   if (one.outcome) return *std::move(one.outcome);
-  measure::Outcome nothing;
+  metrics::Outcome nothing;
   nothing.interrupted = true;
   return nothing;
 }

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "measure/event.hpp"
-#include "measure/outcome.hpp"
+#include "metrics/event.hpp"
+#include "metrics/outcome.hpp"
 #include "runner/progress.hpp"
 #include "runner/repeat.hpp"
 #include "runner/rows.hpp"
@@ -35,11 +35,11 @@ struct Job {
 /// Tells a sink all that happens in a run, unless the sink is null.
 class WithSink final : public Watch {
  public:
-  explicit WithSink(measure::EventSink* sink) : sink_(sink) {}
-  measure::EventSink* events() override { return sink_; }
+  explicit WithSink(metrics::EventSink* sink) : sink_(sink) {}
+  metrics::EventSink* events() override { return sink_; }
 
  private:
-  measure::EventSink* sink_;
+  metrics::EventSink* sink_;
 };
 
 /// Receives what came of a scenario. Returns whether the scenarios after it are still needed.
@@ -73,7 +73,7 @@ class Runner {
 
 /// The outcome of a whole run. Null if the run was interrupted, or threw CannotRun. Throws all other
 /// exceptions of the run. `refusal` gets the text of a CannotRun, unless it is null.
-const measure::Outcome* outcome_unless_refused(const Runs& run, std::string* refusal = nullptr);
+const metrics::Outcome* outcome_unless_refused(const Runs& run, std::string* refusal = nullptr);
 
 /// Wraps `run` to note the facts of each run for the expectations. The user asked for the first `asked` runs
 /// of `scenario`; the others were added.
@@ -81,16 +81,16 @@ Run noting_facts(Run run, const scenario::Scenario& scenario, std::uint32_t aske
 
 /// Runs a scenario `runs` times, and merges the runs. Throws what a run threw. Returns nothing if
 /// interrupted.
-std::optional<measure::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
+std::optional<metrics::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
                                            std::uint32_t runs, Watch& watch);
 
 /// The same for runs that are the whole work, as far as the listener knows.
-std::optional<measure::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
+std::optional<metrics::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
                                            std::uint32_t runs, Listener& listener = nobody());
 
 /// Runs a scenario once, and tells `events` all that happens, unless it is null. Throws what the run threw.
 /// After an interruption, the outcome is marked so, and may be empty.
-measure::Outcome run_once(Runner& runner, const scenario::Scenario& scenario,
-                          measure::EventSink* events = nullptr);
+metrics::Outcome run_once(Runner& runner, const scenario::Scenario& scenario,
+                          metrics::EventSink* events = nullptr);
 
 }  // namespace hearsay::runner

@@ -8,8 +8,8 @@
 #include <optional>
 #include <utility>
 
-#include "engine/observer.hpp"
-#include "measure/outcome.hpp"
+#include "gossip/engine/observer.hpp"
+#include "metrics/outcome.hpp"
 
 namespace hearsay::runner {
 
@@ -39,9 +39,9 @@ class InOrder {
 };
 
 /// Merges the outcome of the next run into `merged`, the outcome of the runs before it, if there are any.
-inline void merge_next(std::optional<measure::Outcome>& merged, measure::Outcome&& next) {
+inline void merge_next(std::optional<metrics::Outcome>& merged, metrics::Outcome&& next) {
   if (merged)
-    measure::merge(*merged, std::move(next));
+    metrics::merge(*merged, std::move(next));
   else
     merged = std::move(next);
 }
@@ -50,20 +50,20 @@ inline void merge_next(std::optional<measure::Outcome>& merged, measure::Outcome
 /// recalls.
 class Share final : public engine::Observer {
  public:
-  explicit Share(std::function<bool()> interrupted, measure::Memory* memory = nullptr,
+  explicit Share(std::function<bool()> interrupted, metrics::Memory* memory = nullptr,
                  std::function<void(const engine::Progress&)> progress = {})
       : interrupted_(std::move(interrupted)), memory_(memory), progress_(std::move(progress)) {}
   void progress(const engine::Progress& progress) override {
     if (progress_) progress_(progress);
   }
   bool interrupted() override { return interrupted_(); }
-  std::optional<Duration> recall(const measure::Lesson& lesson) override {
+  std::optional<Duration> recall(const metrics::Lesson& lesson) override {
     return memory_ == nullptr ? std::nullopt : memory_->recall(lesson);
   }
 
  private:
   std::function<bool()> interrupted_;
-  measure::Memory* memory_;
+  metrics::Memory* memory_;
   std::function<void(const engine::Progress&)> progress_;
 };
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "results/report/trace.hpp"
+#include "report/trace.hpp"
 #include "runner/listening.hpp"
 
 namespace hearsay::runner {
@@ -29,7 +29,7 @@ Run traced(Run run, TraceFile trace, std::optional<std::uint64_t> first_seed) {
     if (first_seed) number = static_cast<std::uint32_t>(scenario.seed - *first_seed);
     report::TraceWriter writer(trace.file, trace.name, scenario, number);
     Tracing tracing(observer, writer);
-    measure::Outcome outcome;
+    metrics::Outcome outcome;
     try {
       outcome = run(scenario, tracing);
     } catch (...) {

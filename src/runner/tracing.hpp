@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "measure/event.hpp"
+#include "metrics/event.hpp"
 #include "runner/repeat.hpp"
 
 namespace hearsay::runner {

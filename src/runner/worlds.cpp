@@ -7,9 +7,9 @@
 #include "base/check.hpp"
 #include "base/errors.hpp"
 #include "base/units.hpp"
-#include "models/live/cluster.hpp"
-#include "models/sim/simulation.hpp"
-#include "programs/programs.hpp"
+#include "harness/programs.hpp"
+#include "http_nodes/cluster.hpp"
+#include "sim/simulation.hpp"
 
 namespace hearsay::runner {
 namespace {
@@ -22,14 +22,14 @@ bool may_have_virtual_time(const scenario::Scenario& scenario) {
 
 const std::vector<WorldKind>& worlds() {
   static const std::vector<WorldKind> table = {
-      {.name = "live", .run = live::run, .deterministic = false},
+      {.name = "live", .run = http_nodes::run, .deterministic = false},
       {.name = "sim", .run = sim::run, .deterministic = true},
   };
   return table;
 }
 
 const WorldKind& world_named(std::string_view name) {
-  static const WorldKind of_programs = {.name = "processes", .run = programs::run, .deterministic = false};
+  static const WorldKind of_programs = {.name = "processes", .run = harness::run, .deterministic = false};
   if (name == of_programs.name) return of_programs;
   for (const WorldKind& world : worlds())
     if (world.name == name) return world;

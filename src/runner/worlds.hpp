@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/observer.hpp"
-#include "measure/outcome.hpp"
+#include "gossip/engine/observer.hpp"
+#include "metrics/outcome.hpp"
 #include "runner/fit.hpp"
 #include "scenario/scenario.hpp"
 
@@ -16,7 +16,7 @@ namespace hearsay::runner {
 
 struct WorldKind {
   std::string_view name;
-  measure::Outcome (*run)(const scenario::Scenario& scenario, engine::Observer& observer);
+  metrics::Outcome (*run)(const scenario::Scenario& scenario, engine::Observer& observer);
   bool deterministic;  ///< one scenario and seed always give one trace, and its digest
 };
 

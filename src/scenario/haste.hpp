@@ -11,7 +11,7 @@
 
 namespace hearsay::scenario {
 
-/// Why a run is made. programs/purpose.cpp has a row for each purpose, in this order.
+/// Why a run is made. harness/purpose.cpp has a row for each purpose, in this order.
 enum class Purpose : std::uint8_t {
   plain,  ///< It runs as `hearsay run` would run it.
 

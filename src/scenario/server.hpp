@@ -71,7 +71,7 @@ struct Ask {
   std::vector<std::string> except =
       {};  ///< These kinds of fault, and these actions, may break the invariant.
 
-  // An invariant must hold only while these nodes allow that: see programs/history/premises.hpp.
+  // An invariant must hold only while these nodes allow that: see history/premises.hpp.
   std::optional<Selector> needs_all = {};
   std::optional<Selector> needs_any = {};
   std::optional<Selector> needs_quorum = {};

@@ -1,4 +1,4 @@
-#include "results/baseline/baseline.hpp"
+#include "store/baseline/baseline.hpp"
 
 #include <gtest/gtest.h>
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "results/baseline/baseline.hpp"
+#include "store/baseline/baseline.hpp"
 
 namespace hearsay::baseline {
 

@@ -12,7 +12,7 @@
 #include <thread>
 
 #include "base/errors.hpp"
-#include "results/baseline/baseline.hpp"
+#include "store/baseline/baseline.hpp"
 #include "tests/baseline/blocks.hpp"
 
 namespace hearsay::baseline {

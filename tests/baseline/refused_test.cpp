@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
-#include "results/baseline/baseline.hpp"
+#include "store/baseline/baseline.hpp"
 #include "tests/baseline/blocks.hpp"
 
 namespace hearsay::baseline {

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "results/baseline/baseline.hpp"
-#include "results/baseline/rows.hpp"
+#include "store/baseline/baseline.hpp"
+#include "store/baseline/rows.hpp"
 #include "tests/baseline/blocks.hpp"
 
 namespace hearsay::baseline {
@@ -23,7 +23,7 @@ std::string released_text(const std::string& name) {
 // The file says "56 1 1 1 38 1 57 1 93 1 50": versions 57, 59, 98, 156 and 250 were lost.
 TEST(ReleasedBaseline, OfSchema1HasTheCommitsOfEachRun) {
   const Block block = read_text(released_text("baseline-1.json"), "it.json").at("lossy");
-  EXPECT_EQ(block.method, measure::Method::first);
+  EXPECT_EQ(block.method, metrics::Method::first);
   EXPECT_EQ(coded(block.figures.committed), "5*10 8 3*10 9 5*10 9 8*10 9 5*10");
   EXPECT_EQ(coded(block.figures.sent), "5*3030 2430 3*3030 2730 5*3030 2730 8*3030 2730 5*3030");
   EXPECT_EQ(block.keys.at("fault.loss.probability"), "0.3");
@@ -53,7 +53,7 @@ TEST(ReleasedBaseline, KeepsItsBlocksWhenOthersAreAdded) {
     EXPECT_EQ(again.at("lossy").earlier, old.earlier);
     EXPECT_EQ(again.at("lossy").method, old.method);
     EXPECT_EQ(again.at("lossy").figures.committed, old.figures.committed);
-    EXPECT_EQ(again.at("new").method, measure::Method::present);
+    EXPECT_EQ(again.at("new").method, metrics::Method::present);
   }
 }
 

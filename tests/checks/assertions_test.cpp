@@ -12,7 +12,7 @@ namespace {
 
 using ::testing::HasSubstr;
 
-measure::Programs asserting(const std::vector<std::string>& objects) {
+metrics::Programs asserting(const std::vector<std::string>& objects) {
   scenario::Scenario scenario = written_scenario();
   scenario.publish.versions = 0;
   Written run(scenario);
@@ -24,7 +24,7 @@ measure::Programs asserting(const std::vector<std::string>& objects) {
 TEST(Assertions, AFalseOneFailsWithItsPlaceOnce) {
   const std::string broken =
       R"("message": "sums fit", "assert_type": "always", "hit": true, "condition": false, "location": {"file": "/src/sum.go", "begin_line": 12}, "details": {"sum": 3})";
-  const std::vector<measure::Finding> found = mistakes_in(asserting({broken, broken}));
+  const std::vector<metrics::Finding> found = mistakes_in(asserting({broken, broken}));
   ASSERT_EQ(found.size(), 1U);
   EXPECT_EQ(found[0].text,
             R"(node 1 broke the assertion "sums fit" at 3s, in "sum.go:12", with "{"sum":3}")");
@@ -49,7 +49,7 @@ TEST(Assertions, OnlyAHitCounts) {
 }
 
 TEST(Assertions, OneThatShouldHoldSomeTimeNeverFails) {
-  const measure::Programs found =
+  const metrics::Programs found =
       asserting({R"("message": "a", "assert_type": "sometimes", "condition": true)",
                  R"("message": "a", "assert_type": "sometimes", "condition": false)",
                  R"("message": "b", "assert_type": "sometimes", "condition": false)",
@@ -61,7 +61,7 @@ TEST(Assertions, OneThatShouldHoldSomeTimeNeverFails) {
 TEST(Assertions, ALineThatIsNoneOnlyWarns) {
   for (const std::string& object :
        {std::string("cut off"), std::string(R"("message": 3)"), R"("x": )" + std::string(100'000, '[')}) {
-    const measure::Programs found = asserting({object});
+    const metrics::Programs found = asserting({object});
     EXPECT_TRUE(mistakes_in(found).empty());
     EXPECT_THAT(found.findings_of(kWarning).at(0).text,
                 HasSubstr("not checked: node 1 wrote an assertion that is none"));

@@ -1,10 +1,10 @@
-#include "programs/checks/beliefs.hpp"
+#include "checks/beliefs.hpp"
 
 #include <gtest/gtest.h>
 
-#include "programs/checks/flaws.hpp"
-#include "programs/checks/judge.hpp"
-#include "programs/checks/kinds.hpp"
+#include "checks/flaws.hpp"
+#include "checks/judge.hpp"
+#include "checks/kinds.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -33,14 +33,14 @@ class BeliefsOfThree : public ::testing::Test {
     beliefs_.look(at * kSecond);
   }
 
-  measure::Tally figure(std::string_view name) {
+  metrics::Tally figure(std::string_view name) {
     found_ = {};
     beliefs_.conclude(history::Outages(3, {}), {}, 500 * kSecond, found_);
     return found_.measure(name);
   }
 
   Beliefs beliefs_{3};
-  measure::Programs found_;
+  metrics::Programs found_;
 };
 
 TEST_F(BeliefsOfThree, ANodeReturnsAlsoAtAPeerThatMarkedItDeadBeforeItDied) {
@@ -90,7 +90,7 @@ TEST_F(BeliefsOfThree, APausedNodeMustStillSeeADeathButItsPauseDoesNotCount) {
   beliefs_.look(111 * kSecond);
   EXPECT_EQ(figure(kDetection).greatest, kNever);
   believes(1, 2, false, 115);
-  EXPECT_EQ(figure(kDetection), (measure::Tally{1, 5 * kSecond, 5 * kSecond, 5 * kSecond}));
+  EXPECT_EQ(figure(kDetection), (metrics::Tally{1, 5 * kSecond, 5 * kSecond, 5 * kSecond}));
 }
 
 TEST_F(BeliefsOfThree, NobodyIsBlamedForAnExitThatHasJustCome) {
@@ -146,7 +146,7 @@ TEST(AStepOfAClock, IsNotBlamedForADeathThatAnotherFaultMayHaveCaused) {
     for (NodeId pair = 0; pair < 9; ++pair) run.add(history::Belief{0, pair / 3, pair % 3, true});
     run.add(history::NodeChange{20 * kSecond, 0, history::NodeChange::What::stepped});
     run.add(history::Belief{21 * kSecond, 0, 1, false});
-    const auto blames_clock = [](const measure::Finding& each) { return each.flaw.kind == kWallClock.kind; };
+    const auto blames_clock = [](const metrics::Finding& each) { return each.flaw.kind == kWallClock.kind; };
     EXPECT_EQ(std::ranges::any_of(run.end().findings, blames_clock), delays_begin == kMinute);
   }
 }

@@ -1,4 +1,4 @@
-#include "programs/checks/deadlock.hpp"
+#include "checks/deadlock.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "programs/checks/signature.hpp"
+#include "checks/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -64,7 +64,7 @@ std::vector<std::string> with_blocked_node(NodeId lacking, Standing standing, co
   Written run(scenario);
   run.read_all(4 * kSecond, {run.write(3 * kSecond, 0)});
   run.read(5 * kSecond, lacking, {});
-  measure::Programs found = run.end();
+  metrics::Programs found = run.end();
   name_deadlocks(scenario, {silent_with({waiting_in("pthread_mutex_lock", {"compact"}, 0)})}, found);
   std::vector<std::string> signatures;
   for (const Ruling& ruling : judge(scenario, found.findings).all)

@@ -54,7 +54,7 @@ class Debts : public ::testing::Test {
   std::set<std::string> found_with(const std::map<NodeId, std::vector<Slot>>& shown) {
     for (const auto& [node, versions] : shown) run_->add(history::Sample{50 * kSecond, node, versions, true});
     std::set<std::string> figures;
-    for (const measure::Finding& finding : run_->end().findings)
+    for (const metrics::Finding& finding : run_->end().findings)
       if (!finding.figure.empty() && finding.figure != kRefused) figures.insert(finding.figure);
     return figures;
   }

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "programs/checks/signature.hpp"
+#include "checks/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -62,7 +62,7 @@ void exit_with(Written& run, NodeId node, int status) {
 }
 
 /// Those of the findings that have this standing.
-std::vector<std::string> signatures(const scenario::Scenario& scenario, const measure::Programs& found,
+std::vector<std::string> signatures(const scenario::Scenario& scenario, const metrics::Programs& found,
                                     Standing standing = Standing::fails) {
   std::vector<std::string> all;
   for (const Ruling& ruling : judge(scenario, found.findings).all)
@@ -97,7 +97,7 @@ TEST(Detectors, CountEachReportOnceAndKeepItsLines) {
   Written run;
   log(run, 0, race_of_go(kWrite, kRead) + race_of_go(kWrite, kWrite));
   log(run, 2, race_of_go(kRead, kWrite));
-  const measure::Programs found = run.end();
+  const metrics::Programs found = run.end();
   EXPECT_EQ(found.tally_of("reports").value().sum, 2);
   EXPECT_THAT(found.findings.at(0).text,
               HasSubstr("table.(*Table).Put at table.go:31 and main.report.func1 at main.go:12"));
@@ -162,7 +162,7 @@ TEST(Detectors, AreAcceptedByTheEntriesOfTheLastRelease) {
   log(run, 0, kAfterFree);
   exit_with(run, 0, 1);
   log(run, 1, race_of_go(kWrite, kRead));
-  const measure::Programs found = run.end();
+  const metrics::Programs found = run.end();
   EXPECT_THAT(signatures(scenario, found), IsEmpty());
   EXPECT_THAT(signatures(scenario, found, Standing::known),
               ElementsAre(HasSubstr("memory-error"), HasSubstr("data-race")));

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "programs/checks/judge.hpp"
-#include "programs/checks/signature.hpp"
+#include "checks/judge.hpp"
+#include "checks/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

@@ -36,7 +36,7 @@ class ExcuseLimits : public ::testing::Test {
   }
 
   /// Node 4 is down for good. Only `takers` take the last writes, which all five nodes take without faults.
-  static measure::Programs writes_beside_a_death(const std::set<NodeId>& takers, bool expects_writers) {
+  static metrics::Programs writes_beside_a_death(const std::set<NodeId>& takers, bool expects_writers) {
     using history::Operation;
     scenario::Scenario scenario = changing("versions");
     scenario.publish.versions = 1;
@@ -66,7 +66,7 @@ TEST_F(ExcuseLimits, ANewAddressExcusesOnlyTheDissentOfItsOwnNode) {
     restart(run, {.at = kSecond, .node = 4, .what = Change::What::killed, .moves = true});
     for (NodeId node = 0; node < 5; ++node)
       run.add(history::Statement{9 * kSecond, node, {node == dissenter ? "east" : "west"}});
-    const measure::Programs found = run.end();
+    const metrics::Programs found = run.end();
     EXPECT_EQ(found.count_of(kDisagreements), dissenter == 1 ? 1U : 0U);
     EXPECT_EQ(found.count_of(kOutsiders), dissenter == 4 ? 1U : 0U);
   }
@@ -83,7 +83,7 @@ TEST_F(ExcuseLimits, AnEmptyFolderExcusesNoDifferenceAmongTheOtherNodes) {
 }
 
 TEST_F(ExcuseLimits, AWrongClockExcusesNoDeletedKeyThatAlsoComesBackWithoutIt) {
-  const auto with_a_return = [](bool has_step, const std::vector<measure::Finding>& without) {
+  const auto with_a_return = [](bool has_step, const std::vector<metrics::Finding>& without) {
     scenario::Scenario scenario = written_server("map");
     if (has_step) scenario.faults.emplace_back().effect = scenario::Effect::steps;
     Written run(scenario);
@@ -101,7 +101,7 @@ TEST_F(ExcuseLimits, AWrongClockExcusesNoDeletedKeyThatAlsoComesBackWithoutIt) {
 
 TEST_F(ExcuseLimits, AWarningBlamesANewAddressOnlyIfItsControlRunShowsThat) {
   using Cause = history::Excuse::Cause;
-  const auto with_a_return = [](std::optional<Cause> cause, const std::vector<measure::Finding>& without) {
+  const auto with_a_return = [](std::optional<Cause> cause, const std::vector<metrics::Finding>& without) {
     scenario::Scenario scenario = changing("map");
     if (cause) scenario.faults.emplace_back().effect = scenario::Effect::steps;
     Written run(scenario);
@@ -116,14 +116,14 @@ TEST_F(ExcuseLimits, AWarningBlamesANewAddressOnlyIfItsControlRunShowsThat) {
     run.conclude();
     return run.finish("", without);
   };
-  const std::vector<measure::Finding> undone = with_a_return({}, {}).findings;
+  const std::vector<metrics::Finding> undone = with_a_return({}, {}).findings;
   EXPECT_EQ(with_a_return(Cause::wrong_clock, undone).count_of(kOutsiders), 0U);
   EXPECT_EQ(with_a_return(Cause::wrong_clock, undone).count_of(kMisordered), 1U);
   EXPECT_EQ(with_a_return(Cause::outsider, undone).count_of(kOutsiders), 1U);
 }
 
 TEST_F(ExcuseLimits, ALossOfPowerExcusesNoCrashThatAlsoComesAfterAKill) {
-  const auto with_a_crash = [](const std::string& lost, const std::vector<measure::Finding>& without) {
+  const auto with_a_crash = [](const std::string& lost, const std::vector<metrics::Finding>& without) {
     Written run(changing("versions"));
     restart(run, {.at = kSecond,
                   .node = 1,
@@ -138,20 +138,20 @@ TEST_F(ExcuseLimits, ALossOfPowerExcusesNoCrashThatAlsoComesAfterAKill) {
     run.conclude();
     return run.finish("", without);
   };
-  const measure::Programs without_loss = with_a_crash("", {});
+  const metrics::Programs without_loss = with_a_crash("", {});
   EXPECT_EQ(without_loss.count_of(kCrashes), 1U);
   EXPECT_EQ(with_a_crash("a file", {}).count_of(kCrashes), 0U);
   EXPECT_EQ(with_a_crash("a file", without_loss.findings).count_of(kCrashes), 1U);
 }
 
 TEST_F(ExcuseLimits, ADeadNodeIsNoLostWriter) {
-  const measure::Programs found = writes_beside_a_death({0, 1, 2, 3}, true);
+  const metrics::Programs found = writes_beside_a_death({0, 1, 2, 3}, true);
   EXPECT_EQ(found.tally_of("read_only").value().sum, 0);
   EXPECT_THAT(found.findings, ::testing::IsEmpty());
 }
 
 TEST_F(ExcuseLimits, ADeathExcusesRefusedWritesUnlessTheUserExpectsThem) {
-  const measure::Programs usual = writes_beside_a_death({}, false);
+  const metrics::Programs usual = writes_beside_a_death({}, false);
   EXPECT_THAT(mistakes_in(usual), ::testing::IsEmpty());
   EXPECT_EQ(usual.findings_of(kWarning).at(0).flaw.kind, kNeedsTheDead.kind);
   EXPECT_EQ(writes_beside_a_death({}, true).count_of("read_only"), 4U);

@@ -58,7 +58,7 @@ class Harmed {
                           .ending = Ending::of_wait(bug == Bug::segfault ? SIGSEGV : 1 << 8)});
   }
 
-  measure::Programs end(const std::vector<measure::Finding>& without = {}) {
+  metrics::Programs end(const std::vector<metrics::Finding>& without = {}) {
     for (NodeId node = 0; node < 5; ++node)
       run_.read(kOver, node, node == lacking_ ? std::vector<Slot>() : std::vector<Slot>{0});
     run_.conclude(kOver);
@@ -133,7 +133,7 @@ TEST(Excuses, ANodeMayWaitForAQuorumOnlyIfHalfOfTheNodesHaveMoved) {
     run.run().found().add(kCrashes, {.flaw = kNoRestart,
                                      .node = 4,
                                      .at = kMinute,
-                                     .scope = {{measure::Symptom::silence, measure::Symptom::not_ready}}});
+                                     .scope = {{metrics::Symptom::silence, metrics::Symptom::not_ready}}});
     run.show(Bug::segfault, 3, kMinute);
     EXPECT_EQ(run.end().findings_of(kCrashes).size(), moved == 2 ? 2U : 1U);
   }
@@ -143,7 +143,7 @@ TEST(Excuses, TheResultNamesTheFindingAndItsExcuse) {
   Harmed run(Harm::power, 2, 5 * kSecond);
   run.harm();
   run.show(Bug::exit, 2, 6 * kSecond);
-  const measure::Finding finding = run.end().findings_of(kUnsynced).at(0);
+  const metrics::Finding finding = run.end().findings_of(kUnsynced).at(0);
   EXPECT_THAT(finding.text, HasSubstr("node 2 lost power at 5s, and with it a file. Node 2 "));
   EXPECT_EQ(finding.excused.value().figure, "crashes");
   EXPECT_THAT(finding.excused.value().faults, ElementsAre("harm"));

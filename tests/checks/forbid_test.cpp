@@ -19,7 +19,7 @@ TEST(Forbid, CountsEachNodeOnceAndTellsTheFirstLineFirst) {
   run.add(history::LogLine{2 * kSecond, 2, "an ERROR"});
   run.add(history::LogLine{3 * kSecond, 2, "a panic"});
   run.add(history::LogLine{4 * kSecond, 1, "a panic"});
-  const measure::Programs found = run.end();
+  const metrics::Programs found = run.end();
   EXPECT_EQ(found.tally_of("forbidden").value().sum, 2);
   EXPECT_EQ(mistakes_in(found).at(0).text, "node 2 logged a forbidden line at 2s: \"an ERROR\"");
 }

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "programs/checks/signature.hpp"
+#include "checks/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -29,7 +29,7 @@ TEST(Invariants, OnlyTheLastAnswerCountsInTheEnd) {
   for (NodeId node = 0; node < 3; ++node) answer_invariant(run, kSecond, node, false, "slot 7 is open");
   for (NodeId node = 0; node < 3; ++node)
     answer_invariant(run, 9 * kSecond, node, node != 1, "slot 12 is open");
-  const std::vector<measure::Finding> broken = run.end().findings_of(kBroken);
+  const std::vector<metrics::Finding> broken = run.end().findings_of(kBroken);
   ASSERT_EQ(broken.size(), 1U);
   EXPECT_EQ(broken[0].node, 1U);
   EXPECT_THAT(broken[0].text, HasSubstr("slot 12 is open"));
@@ -41,7 +41,7 @@ TEST(Invariants, ANodeWithoutAnAnswerNeitherBreaksNorPassesOne) {
   answer_invariant(run, kSecond, 0, true);
   answer_invariant(run, kSecond, 1, true);
   answer_invariant(run, kSecond, 2, std::nullopt);
-  const measure::Programs found = run.end();
+  const metrics::Programs found = run.end();
   EXPECT_TRUE(found.findings_of(kBroken).empty());
   EXPECT_FALSE(found.tally_of(kBroken));
 }
@@ -58,7 +58,7 @@ TEST(Invariants, OneWithAlwaysStaysBrokenAndCountsEachNodeOnce) {
   answer_invariant(run, kSecond, 0, false, "epoch 3 goes back");
   answer_invariant(run, 2 * kSecond, 0, false, "epoch 4 goes back");
   for (NodeId node = 0; node < 3; ++node) answer_invariant(run, 9 * kSecond, node, true);
-  const std::vector<measure::Finding> breaches = run.end().findings_of(kBreaches);
+  const std::vector<metrics::Finding> breaches = run.end().findings_of(kBreaches);
   ASSERT_EQ(breaches.size(), 1U);
   EXPECT_EQ(breaches[0].at, kSecond);
 }

@@ -1,4 +1,4 @@
-#include "programs/checks/judge.hpp"
+#include "checks/judge.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,15 +9,15 @@
 #include <tuple>
 #include <vector>
 
-#include "programs/checks/signature.hpp"
-#include "programs/checks/verify.hpp"
+#include "checks/signature.hpp"
+#include "checks/verify.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
 namespace {
 
 using history::NodeChange;
-using measure::Finding;
+using metrics::Finding;
 using ::testing::ElementsAre;
 
 constexpr NodeId kJudgedNodes = 5;
@@ -54,7 +54,7 @@ struct Troubles {
   }
 
   /// `slow` also log "ERROR the disk is slow", before all else.
-  measure::Programs run(const scenario::Scenario& scenario, const std::vector<NodeId>& slow = {}) const {
+  metrics::Programs run(const scenario::Scenario& scenario, const std::vector<NodeId>& slow = {}) const {
     Written written(scenario);
     for (const NodeId node : slow) written.add(history::LogLine{kSecond, node, "ERROR the disk is slow"});
     written.write(2 * kSecond, 0);
@@ -88,7 +88,7 @@ std::vector<Ruled> ruled(const scenario::Scenario& scenario, const std::vector<F
   return all;
 }
 
-std::vector<Standing> standings(const scenario::Scenario& scenario, const measure::Programs& found) {
+std::vector<Standing> standings(const scenario::Scenario& scenario, const metrics::Programs& found) {
   std::vector<Standing> all;
   for (const Ruling& each : judge(scenario, found.findings).all) all.push_back(each.standing);
   return all;
@@ -109,8 +109,8 @@ RC_GTEST_PROP(Judge, AFindingThatIsAllowedOrWarnsChangesNoOtherFigure, ()) {
   scenario::Scenario scenario = five_servers({warns ? "forbidden == 0" : "forbidden <= 5"});
   if (warns) scenario.expectations[0].severity = scenario::Severity::warn;
   const Troubles troubles = Troubles::drawn();
-  const measure::Programs with = troubles.run(scenario, {0, 1, 2});
-  const measure::Programs without = troubles.run(scenario);
+  const metrics::Programs with = troubles.run(scenario, {0, 1, 2});
+  const metrics::Programs without = troubles.run(scenario);
   RC_ASSERT(ruled(scenario, with.findings, "forbidden") == ruled(scenario, without.findings, "forbidden"));
   RC_ASSERT(judge(scenario, with.findings).has_new_failure() ==
             !(troubles.crashers.empty() && troubles.lackers.empty()));
@@ -128,7 +128,7 @@ RC_GTEST_PROP(Judge, GarbledTextsChangeNoRulingAndNoBlame, ()) {
 }
 
 TEST(Judge, AFindingKnowsTheFaultThatItsTextNames) {
-  const measure::Programs found = Troubles{.lackers = {1}, .has_kill = true}.run(five_servers());
+  const metrics::Programs found = Troubles{.lackers = {1}, .has_kill = true}.run(five_servers());
   EXPECT_THAT(found.findings_of(kMissing).at(0).text, ::testing::HasSubstr("\"nap\" killed"));
   EXPECT_THAT(found.findings_of(kMissing).at(0).blamed, ElementsAre(1));
 }
@@ -141,11 +141,11 @@ TEST(Causes, AFaultIsBlamedOnlyIfTheRunWithoutItHasNoSuchFinding) {
                                                 {false, Severity::warn},
                                                 {true, Severity::warn}}) {
     scenario.expectations.front().severity = severity;
-    measure::Programs found = Troubles{.lackers = {1}, .has_kill = true}.run(scenario);
+    metrics::Programs found = Troubles{.lackers = {1}, .has_kill = true}.run(scenario);
     const std::vector<Finding>& findings = found.findings;
     const std::vector<Finding> without =
         Troubles{.lackers = std::vector<NodeId>(shows_without ? 1 : 0, 1)}.run(scenario).findings;
-    measure::Memory memory;
+    metrics::Memory memory;
     const ControlResult control = {.has_run = true, .findings = without};
     verify_causes(
         scenario, memory, [&](const std::set<Fate>&) -> const ControlResult& { return control; }, found);
@@ -159,14 +159,14 @@ TEST(Judge, AWarningKeepsItsCauseUnlessTheControlRunLosesTheSameVersion) {
   scenario::Scenario scenario = five_servers({"missing == 0"});
   scenario.expectations.front().severity = scenario::Severity::warn;
   const auto loss = [](Version version, std::set<Fate> blamed) {
-    measure::Finding finding = {.version = version, .node = 0, .figure = std::string(kMissing)};
+    metrics::Finding finding = {.version = version, .node = 0, .figure = std::string(kMissing)};
     finding.blamed = std::move(blamed);
     return finding;
   };
-  measure::Programs found;
+  metrics::Programs found;
   found.findings = {loss(1, {1}), loss(2, {1})};
   const ControlResult control = {.has_run = true, .findings = {loss(2, {}), loss(3, {})}};
-  measure::Memory memory;
+  metrics::Memory memory;
   verify_causes(
       scenario, memory, [&](const std::set<Fate>&) -> const ControlResult& { return control; }, found);
   EXPECT_THAT(found.findings[0].blamed, ElementsAre(1));
@@ -175,14 +175,14 @@ TEST(Judge, AWarningKeepsItsCauseUnlessTheControlRunLosesTheSameVersion) {
 
 TEST(Judge, ABoundCountsNodesButARunKeepsEachLine) {
   const scenario::Scenario scenario = five_servers({"forbidden <= 1"});
-  const measure::Programs found = Troubles{.loggers = {1}}.run(scenario, {1});
+  const metrics::Programs found = Troubles{.loggers = {1}}.run(scenario, {1});
   EXPECT_EQ(found.count_of(kForbidden), 1U);
   EXPECT_THAT(standings(scenario, found), ElementsAre(Standing::allowed, Standing::allowed));
 }
 
 TEST(Judge, AKnownFindingHidesNoOther) {
   scenario::Scenario scenario = five_servers();
-  const measure::Programs found = Troubles{.loggers = {1}}.run(scenario, {2});
+  const metrics::Programs found = Troubles{.loggers = {1}}.run(scenario, {2});
   const Rulings before = judge(scenario, found.findings);
   ASSERT_EQ(before.failures().size(), 2U);
   scenario.search.known[signature_of(before.failures()[0])] = "reported";
@@ -196,7 +196,7 @@ TEST(Judge, AKnownFindingHidesNoOther) {
 TEST(Judge, ACrashExplainsOnlyWhatItsNodeTookWithIt) {
   for (const NodeId crasher : {0U, 3U}) {
     const scenario::Scenario scenario = five_servers();
-    const measure::Programs found = Troubles{.crashers = {crasher}, .lackers = {1, 2, 3, 4}}.run(scenario);
+    const metrics::Programs found = Troubles{.crashers = {crasher}, .lackers = {1, 2, 3, 4}}.run(scenario);
     EXPECT_THAT(standings(scenario, found),
                 ElementsAre(Standing::fails, crasher == 0 ? Standing::follows : Standing::fails));
   }

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "programs/checks/judge.hpp"
-#include "programs/checks/signature.hpp"
+#include "checks/judge.hpp"
+#include "checks/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -30,7 +30,7 @@ TEST(KnownAssertion, HidesNoAbortInTheSameInstant) {
                                   .was_up = true,
                                   .ending = Ending::of_wait(SIGABRT)});
     }
-    const measure::Programs found = run.end();
+    const metrics::Programs found = run.end();
     std::vector<std::string> failures;
     for (const Ruling& ruling : judge(scenario, found.findings).all)
       if (ruling.standing == Standing::fails) failures.push_back(signature_of(ruling.finding));

@@ -10,7 +10,7 @@ namespace hearsay::checks {
 namespace {
 
 /// `takers` take the last write, and `writers` nodes take one without faults.
-measure::Programs after_last_writes(const std::set<NodeId>& takers, NodeId writers) {
+metrics::Programs after_last_writes(const std::set<NodeId>& takers, NodeId writers) {
   using history::Operation;
   scenario::Scenario scenario = written_server();
   scenario.publish.versions = 1;
@@ -32,7 +32,7 @@ measure::Programs after_last_writes(const std::set<NodeId>& takers, NodeId write
 
 TEST(LastWrites, AsManyNodesMustTakeThemAsWithoutFaults) {
   EXPECT_EQ(after_last_writes({0, 1, 2}, 3).tally_of("read_only").value().sum, 0);
-  const std::vector<measure::Finding> refusals = after_last_writes({0, 2}, 3).findings_of("read_only");
+  const std::vector<metrics::Finding> refusals = after_last_writes({0, 2}, 3).findings_of("read_only");
   ASSERT_EQ(refusals.size(), 1U);
   EXPECT_EQ(refusals[0].node, 1U);
 }

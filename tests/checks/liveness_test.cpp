@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "programs/checks/kinds.hpp"
-#include "programs/checks/signature.hpp"
+#include "checks/kinds.hpp"
+#include "checks/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -64,8 +64,8 @@ std::string result_of_new_writes(const scenario::Scenario& scenario, Delivers de
   Written run(scenario);
   repeat_workload(run, delivers, writes);
   run.add(history::CalmWrites{usual.shares(), !usual.misses().empty()});
-  const measure::Programs found = run.finish();
-  for (const measure::Finding& each : found.findings)
+  const metrics::Programs found = run.finish();
+  for (const metrics::Finding& each : found.findings)
     if (each.flaw.kind == kNeverDelivers.kind || each.flaw.kind == kFewerArrive.kind) return each.flaw.kind;
   return found.tally_of(kUndelivered) ? "held" : "not judged";
 }
@@ -139,7 +139,7 @@ TEST(NewWrites, AreSlowOnlyBesideBothYardsticks) {
 }
 
 /// Node 1 drops a version in a partition, and has it again a minute after that.
-measure::Programs after_a_gap(Duration of_members, Duration of_news, bool loses_writes = false,
+metrics::Programs after_a_gap(Duration of_members, Duration of_news, bool loses_writes = false,
                               scenario::Scenario scenario = with_a_cut()) {
   Written run(std::move(scenario));
   run.read_all(2 * kSecond, {run.write(kSecond, 0)});
@@ -153,7 +153,7 @@ measure::Programs after_a_gap(Duration of_members, Duration of_news, bool loses_
 }
 
 TEST(DataRecovery, IsHeldAgainstTheMembersAndTheSpeedOfNews) {
-  const measure::Programs slow = after_a_gap(2 * kSecond, kSecond);
+  const metrics::Programs slow = after_a_gap(2 * kSecond, kSecond);
   EXPECT_EQ(slow.tally_of("data_recovery").value().greatest, kMinute);
   EXPECT_EQ(signature_of(slow.findings_of("slow_data").at(0)), "slow-recovery");
   EXPECT_EQ(after_a_gap(40 * kSecond, kSecond).tally_of("slow_data").value().sum, 0);

@@ -13,9 +13,9 @@ using ::testing::HasSubstr;
 
 class WrittenMap : public ::testing::Test {
  protected:
-  static std::string kinds_in(const measure::Programs& found) {
+  static std::string kinds_in(const metrics::Programs& found) {
     std::string kinds;
-    for (const measure::Finding& finding : mistakes_in(found)) kinds += finding.flaw.kind;
+    for (const metrics::Finding& finding : mistakes_in(found)) kinds += finding.flaw.kind;
     return kinds;
   }
 
@@ -35,7 +35,7 @@ TEST_F(WrittenMap, AnOverwrittenValueIsNotLost) {
   EXPECT_EQ(run_.checks().settles(), kNever);
   run_.read_all(6 * kSecond, {second});
   EXPECT_EQ(run_.checks().settles(), 0);
-  const measure::Programs found = run_.end();
+  const metrics::Programs found = run_.end();
   EXPECT_EQ(kinds_in(found), "");
   EXPECT_EQ(found.tally_of("diverged").value().sum, 0);
 }
@@ -93,7 +93,7 @@ TEST_F(WrittenMap, AKeyVanishesOnlyByADelete) {
   run_.write(3 * kSecond, 2, 2, true);
   run_.write(4 * kSecond, 1, 2);
   run_.read_all(9 * kSecond, {});
-  const measure::Programs found = run_.end();
+  const metrics::Programs found = run_.end();
   EXPECT_EQ(kinds_in(found), "write-lost");
   EXPECT_THAT(mistakes_in(found).at(0).text, HasSubstr("no node serves key 1"));
 }
@@ -115,7 +115,7 @@ TEST_F(WrittenMap, AWrongClockOnlyWarns) {
   const Slot first = spread(run);
   run.write(5 * kSecond, 1, 1);
   run.read_all(9 * kSecond, {first});
-  const measure::Programs found = run.end();
+  const metrics::Programs found = run.end();
   EXPECT_EQ(kinds_in(found), "");
   EXPECT_THAT(found.findings_of(kWarning).at(0).text,
               HasSubstr("made a clock wrong, an old value comes back"));
@@ -128,9 +128,9 @@ TEST(Agreement, NamesWhatDiffersAndForgetsDeadNodes) {
     run.add(history::Statement{kSecond, 1, {"red", "pink"}});
     run.add(history::Statement{kSecond, 2, {"blue", "red"}});
     if (dies) run.add(history::NodeChange{kSecond, 1, history::NodeChange::What::killed});
-    const std::vector<measure::Finding> found = run.end().findings_of("disagreements");
+    const std::vector<metrics::Finding> found = run.end().findings_of("disagreements");
     ASSERT_EQ(found.size(), dies ? 0U : 1U);
-    for (const measure::Finding& finding : found)
+    for (const metrics::Finding& finding : found)
       EXPECT_EQ(finding.text,
                 "nodes do not agree at the end: node 1 lacks \"blue\"; only node 1 gives \"pink\"");
   }

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "programs/checks/signature.hpp"
+#include "checks/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -18,7 +18,7 @@ using Served = std::vector<Slot>;
 
 /// Node 2 takes a version, which all serve. It is then killed, and perhaps started again. Nothing for
 /// `of_owner`: it stays down.
-measure::Programs after_a_kill(const Served& of_others, const std::optional<Served>& of_owner,
+metrics::Programs after_a_kill(const Served& of_others, const std::optional<Served>& of_owner,
                                bool is_owned = true) {
   scenario::Scenario scenario = written_server();
   scenario.programs.owned = is_owned;
@@ -34,14 +34,14 @@ measure::Programs after_a_kill(const Served& of_others, const std::optional<Serv
   return run.end();
 }
 
-std::vector<std::string> signatures(const measure::Programs& found) {
+std::vector<std::string> signatures(const metrics::Programs& found) {
   std::vector<std::string> all;
-  for (const measure::Finding& mistake : mistakes_in(found)) all.push_back(stem_of(mistake));
+  for (const metrics::Finding& mistake : mistakes_in(found)) all.push_back(stem_of(mistake));
   return all;
 }
 
 TEST(Owners, TheVersionsOfADeadOwnerMustGo) {
-  const measure::Programs dropped = after_a_kill({}, {});
+  const metrics::Programs dropped = after_a_kill({}, {});
   EXPECT_THAT(signatures(dropped), IsEmpty());
   EXPECT_EQ(dropped.tally_of("gone").value().sum, 0);
   EXPECT_THAT(signatures(after_a_kill({0}, {})), ElementsAre("orphan: of a dead owner"));

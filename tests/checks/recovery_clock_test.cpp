@@ -37,7 +37,7 @@ TEST_F(RecoveryClock, DoesNotRunForANodeThatNeverServesADeletedValue) {
   run.read_all(7 * kSecond, {});
   run.add(history::OpenFaults{8 * kSecond, {}});
   for (const Tick at : {9 * kSecond, 50 * kSecond}) run.read_all(at, {});
-  const measure::Programs found = run.end();
+  const metrics::Programs found = run.end();
   EXPECT_EQ(found.tally_of("data_recovery").value().greatest, 0);
   EXPECT_EQ(found.count_of("slow_data"), 0U);
   EXPECT_TRUE(mistakes_in(found).empty());

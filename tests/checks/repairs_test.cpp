@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "programs/checks/judge.hpp"
-#include "programs/checks/kinds.hpp"
-#include "programs/checks/signature.hpp"
+#include "checks/judge.hpp"
+#include "checks/kinds.hpp"
+#include "checks/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -49,7 +49,7 @@ class Repairs : public ::testing::Test {
   }
 
   /// Node 2 loses a version with its power. The others serve `at_peers` in the end.
-  static measure::Programs after_power_loss(const scenario::Scenario& scenario, NodeId writer,
+  static metrics::Programs after_power_loss(const scenario::Scenario& scenario, NodeId writer,
                                             const std::vector<Slot>& at_peers, bool rejoins = true) {
     Written run(scenario);
     believe_all(run, 0);
@@ -63,7 +63,7 @@ class Repairs : public ::testing::Test {
   }
 
   /// Node 2 never gets a write that comes a second after its restart. `between` comes before that write.
-  static measure::Programs after_missed_write(const std::vector<history::Record>& between,
+  static metrics::Programs after_missed_write(const std::vector<history::Record>& between,
                                               const std::string& workload = "versions") {
     scenario::Scenario scenario = with_members(workload);
     scenario.programs.durable = false;
@@ -81,13 +81,13 @@ class Repairs : public ::testing::Test {
 };
 
 TEST_F(Repairs, APowerLossExcusesNoCopyThatPeersHave) {
-  const measure::Finding finding = mistakes_in(after_power_loss(with_members(), 0, {0})).at(0);
+  const metrics::Finding finding = mistakes_in(after_power_loss(with_members(), 0, {0})).at(0);
   EXPECT_EQ(finding.figure, kMissing);
   EXPECT_THAT(finding.text, HasSubstr("Nodes 0 and 1 have it"));
 }
 
 TEST_F(Repairs, TheFormerWarningStillMatchesKnownAndAbsent) {
-  const std::vector<measure::Finding> findings = mistakes_in(after_power_loss(with_members(), 0, {0}));
+  const std::vector<metrics::Finding> findings = mistakes_in(after_power_loss(with_members(), 0, {0}));
   scenario::Search search;
   search.known["not-synced"] = "";
   EXPECT_EQ(entry_for(findings.at(0), search), "not-synced");
@@ -95,7 +95,7 @@ TEST_F(Repairs, TheFormerWarningStillMatchesKnownAndAbsent) {
 }
 
 TEST_F(Repairs, APowerLossExcusesTheOnlyCopy) {
-  const measure::Programs found = after_power_loss(with_members(), 2, {});
+  const metrics::Programs found = after_power_loss(with_members(), 2, {});
   EXPECT_THAT(mistakes_in(found), IsEmpty());
   EXPECT_EQ(found.count_of(kUnsynced), 1U);
 }
@@ -147,7 +147,7 @@ TEST_F(Repairs, AWriteThatARestartedNodeLogsAgainIsARepair) {
     restart(run);
     for (const Tick at : {24 * kSecond, 44 * kSecond})
       if (logs_again) run.add(history::Sample{at, 2, {version}, false});
-    const measure::Programs found = run.end();
+    const metrics::Programs found = run.end();
     EXPECT_EQ(found.tally_of(kDataRecovery).value().greatest, logs_again ? 20 * kSecond : 0);
     EXPECT_EQ(found.tally_of(kNotRefilled).value().sum, logs_again ? 0 : 1);
   }
@@ -170,7 +170,7 @@ class Registry : public Repairs {
     run_.read(50 * kSecond, 2, at_owner);
     for (const NodeId node : {0U, 1U}) run_.read(50 * kSecond, node, at_peers);
     std::vector<std::string> all;
-    for (const measure::Finding& each : judge(owned(), run_.end().findings).failures())
+    for (const metrics::Finding& each : judge(owned(), run_.end().findings).failures())
       all.push_back(stem_of(each));
     return all;
   }

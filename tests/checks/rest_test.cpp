@@ -17,7 +17,7 @@ using ::testing::HasSubstr;
 
 /// The warnings of a run without writes in which a fault hits 24 times, and node 0 uses `amount` in each
 /// repeat. Without faults it uses that much, too, or else nothing.
-std::vector<measure::Finding> after_repeats(std::uint64_t measure::Usage::*what,
+std::vector<metrics::Finding> after_repeats(std::uint64_t metrics::Usage::*what,
                                             const std::function<std::uint64_t(std::uint64_t)>& amount,
                                             bool is_so_without_faults = false) {
   scenario::Scenario scenario = written_server();
@@ -28,11 +28,11 @@ std::vector<measure::Finding> after_repeats(std::uint64_t measure::Usage::*what,
   Written run(scenario);
   history::Calm calm = {true};
   for (std::uint64_t repeat = 0; repeat < 24; ++repeat) {
-    measure::Usage usage = {static_cast<Tick>(10 * repeat + 1) * kSecond, 0};
+    metrics::Usage usage = {static_cast<Tick>(10 * repeat + 1) * kSecond, 0};
     usage.*what = amount(repeat);
     run.add(history::Message{usage.at, 0, 1, history::Message::What::dropped, 1});
     run.add(usage);
-    calm.usage.push_back(is_so_without_faults ? usage : measure::Usage{usage.at, 0});
+    calm.usage.push_back(is_so_without_faults ? usage : metrics::Usage{usage.at, 0});
   }
   run.conclude(240 * kSecond);
   run.add(calm);
@@ -40,29 +40,29 @@ std::vector<measure::Finding> after_repeats(std::uint64_t measure::Usage::*what,
 }
 
 TEST(Growth, WhatGrowsWithEachRepeatIsTold) {
-  EXPECT_EQ(after_repeats(&measure::Usage::sockets, [](auto i) { return 5 + i; }).at(0).text,
+  EXPECT_EQ(after_repeats(&metrics::Usage::sockets, [](auto i) { return 5 + i; }).at(0).text,
             "the open sockets of node 0 grow with each repeat of \"flap\": from 5 to 27 in 24 repeats");
-  EXPECT_EQ(after_repeats(&measure::Usage::memory, [](auto i) { return (4 + i) << 20; }).at(0).flaw.kind,
+  EXPECT_EQ(after_repeats(&metrics::Usage::memory, [](auto i) { return (4 + i) << 20; }).at(0).flaw.kind,
             "leaks-memory");
-  EXPECT_EQ(after_repeats(&measure::Usage::largest, [](auto i) { return 200 + 20 * i; }).at(0).flaw.kind,
+  EXPECT_EQ(after_repeats(&metrics::Usage::largest, [](auto i) { return 200 + 20 * i; }).at(0).flaw.kind,
             "packets-grow");
 }
 
 TEST(Growth, WhatAlsoGrowsWithoutFaultsIsNotBlamedOnOne) {
   EXPECT_EQ(after_repeats(
-                &measure::Usage::files, [](auto i) { return 5 + i; }, true)
+                &metrics::Usage::files, [](auto i) { return 5 + i; }, true)
                 .at(0)
                 .text,
             "the open files of node 0 grow from 5 to 27, and about as much without faults");
 }
 
 TEST(Growth, APoolOrALateCollectorIsNoLeak) {
-  EXPECT_TRUE(after_repeats(&measure::Usage::sockets, [](std::uint64_t i) {
+  EXPECT_TRUE(after_repeats(&metrics::Usage::sockets, [](std::uint64_t i) {
                 return 4 * std::min<std::uint64_t>(i, 17);
               }).empty());
-  EXPECT_TRUE(after_repeats(&measure::Usage::threads, [](auto i) { return 8 + i / 5; }).empty());
-  EXPECT_TRUE(after_repeats(&measure::Usage::memory, [](auto i) { return (2 + i) << 18; }).empty());
-  EXPECT_TRUE(after_repeats(&measure::Usage::memory, [](auto i) { return (100 + 2 * i) << 20; }).empty());
+  EXPECT_TRUE(after_repeats(&metrics::Usage::threads, [](auto i) { return 8 + i / 5; }).empty());
+  EXPECT_TRUE(after_repeats(&metrics::Usage::memory, [](auto i) { return (2 + i) << 18; }).empty());
+  EXPECT_TRUE(after_repeats(&metrics::Usage::memory, [](auto i) { return (100 + 2 * i) << 20; }).empty());
 }
 
 /// Packets connect all nodes, so the cluster has no islands.
@@ -74,7 +74,7 @@ void connect_all(Written& run, const scenario::Scenario& scenario, Tick at) {
 }
 
 /// Node 0 sends a packet each second until `busy_until`, and a calm run sends so many in ten.
-std::vector<measure::Finding> after_traffic(Tick busy_until, std::uint64_t calm) {
+std::vector<metrics::Finding> after_traffic(Tick busy_until, std::uint64_t calm) {
   scenario::Scenario scenario = written_server();
   scenario.faults.emplace_back();
   Written run(scenario);
@@ -88,7 +88,7 @@ std::vector<measure::Finding> after_traffic(Tick busy_until, std::uint64_t calm)
     run.add(history::PhaseChange{at, history::Phase::rest});
   }
   EXPECT_FALSE(run.checks().are_in_doubt());
-  const measure::Programs found = run.finish();
+  const metrics::Programs found = run.finish();
   EXPECT_EQ(found.tally_of("traffic").value().sum, 10);
   return found.findings_of("restless");
 }

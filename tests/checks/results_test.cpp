@@ -92,7 +92,7 @@ std::vector<Plot> plots() {
            }},
           {"objections",
            [](Written& run, bool breaks) {
-             if (breaks) run.add(measure::Finding{.figure = "objections"});
+             if (breaks) run.add(metrics::Finding{.figure = "objections"});
            }},
           {"mistaken",
            [](Written& run, bool breaks) {
@@ -134,7 +134,7 @@ TEST(Results, AFigureIsZeroIfItHeldAndMoreIfItBroke) {
       plot.before_the_end(run, breaks);
       run.conclude();
       plot.after_the_end(run, breaks);
-      const measure::Programs found = run.finish();
+      const metrics::Programs found = run.finish();
       ASSERT_TRUE(found.tally_of(plot.figure)) << plot.figure;
       EXPECT_EQ(found.tally_of(plot.figure).value().sum, breaks ? 1 : 0) << plot.figure;
     }
@@ -143,7 +143,7 @@ TEST(Results, AFigureIsZeroIfItHeldAndMoreIfItBroke) {
 TEST(Results, ARunThatIsBrokenOffJudgesNothingAndSaysWhy) {
   for (const char* workload : {"versions", "map"}) {
     const scenario::Scenario scenario = fully_checked(workload);
-    const measure::Programs found = Written(scenario).finish("the budget is spent");
+    const metrics::Programs found = Written(scenario).finish("the budget is spent");
     for (const Kind& kind : kinds())
       for (const Figure& figure : kind.figures) {
         EXPECT_FALSE(found.tally_of(figure.name)) << figure.name;
@@ -161,7 +161,7 @@ TEST(Results, WhatWentWrongOnceCountsAlsoIfTheRunIsBrokenOff) {
 TEST(Results, ACheckWithNothingToLookAtIsNotJudged) {
   Written run(fully_checked("versions"));
   for (NodeId node = 0; node < 3; ++node) run.add(history::Statement{kSecond, node, {}});
-  const measure::Programs found = run.end();
+  const metrics::Programs found = run.end();
   for (const char* figure :
        {"gone", "missing", "disagreements", "violations", "read_only", "leaks", "bloat", "stalled"}) {
     EXPECT_FALSE(found.tally_of(figure)) << figure;

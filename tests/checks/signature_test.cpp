@@ -1,11 +1,11 @@
-#include "programs/checks/signature.hpp"
+#include "checks/signature.hpp"
 
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
 
-#include "programs/checks/frames.hpp"
+#include "checks/frames.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

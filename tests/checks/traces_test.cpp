@@ -10,9 +10,9 @@
 #include <tuple>
 #include <vector>
 
-#include "programs/checks/crash_report.hpp"
-#include "programs/checks/crashes.hpp"
-#include "programs/checks/signature.hpp"
+#include "checks/crash_report.hpp"
+#include "checks/crashes.hpp"
+#include "checks/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -45,7 +45,7 @@ std::vector<Output> forms_of(const Output& plain) {
   return forms;
 }
 
-measure::Finding crash_after(const Output& lines, Ending ending) {
+metrics::Finding crash_after(const Output& lines, Ending ending) {
   Written run(written_server());
   run.add(history::LogLine{0, 1, "an old ValueError"});
   for (const std::string& line : lines) run.add(history::LogLine{9 * kSecond, 1, line});
@@ -53,7 +53,7 @@ measure::Finding crash_after(const Output& lines, Ending ending) {
       .at = 9 * kSecond, .node = 1, .what = history::NodeChange::What::crashed, .ending = std::move(ending)});
   return mistakes_in(run.end()).at(0);
 }
-measure::Finding crash_after(const Output& lines, int status) {
+metrics::Finding crash_after(const Output& lines, int status) {
   return crash_after(lines, Ending::of_wait(status));
 }
 
@@ -67,7 +67,7 @@ std::vector<std::string> signatures_after(const Output& lines, std::string_view 
   Written run;
   for (const std::string& line : lines) run.add(history::LogLine{kSecond, 0, line});
   std::vector<std::string> signatures;
-  for (const measure::Finding& finding : run.end().findings)
+  for (const metrics::Finding& finding : run.end().findings)
     if (finding.figure == figure) signatures.push_back(signature_of(finding));
   return signatures;
 }
@@ -190,10 +190,10 @@ TEST(Traces, NameACrashOnlyIfTheyAnnounceItsEnd) {
 }
 
 /// An abort with these functions on its stack, right after the line.
-measure::Finding abort_in(const std::vector<std::string>& functions, const std::string& line) {
+metrics::Finding abort_in(const std::vector<std::string>& functions, const std::string& line) {
   Ending ending = Ending::of_wait(SIGABRT);
   ending.output = std::make_shared<LastOutput>(LastOutput{{{line}}, 0});
-  measure::Finding crash = crash_after({line}, ending);
+  metrics::Finding crash = crash_after({line}, ending);
   crash.ending->stack = {{"abort", "", "/usr/lib/libc.so.6"}};
   for (const std::string& function : functions) crash.ending->stack.push_back({function, "", "/srv/ring"});
   name_by_stack(crash);
@@ -236,7 +236,7 @@ TEST(Traces, OfAssertionsKeepTheirDigits) {
         kSecond, 0,
         fmt::format(R"({{"antithesis_assert": {{"message": "level {} is sorted", "condition": false}}}})",
                     level)});
-  const std::vector<measure::Finding> found = mistakes_in(run.end());
+  const std::vector<metrics::Finding> found = mistakes_in(run.end());
   ASSERT_EQ(found.size(), 2U);
   EXPECT_EQ(signature_of(found[1]), "assertion: level 13 is sorted");
   const std::string old = "assertion: level # is sorted";

@@ -5,8 +5,8 @@
 
 #include <optional>
 
-#include "programs/checks/beliefs.hpp"
-#include "programs/checks/kinds.hpp"
+#include "checks/beliefs.hpp"
+#include "checks/kinds.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -34,7 +34,7 @@ TEST_F(UnseenIsNoPass, TrafficBesideADeadNodeIsNotJudged) {
   for (const bool dies : {false, true}) {
     Written run(scenario_);
     if (dies) run.add(history::NodeChange{kSecond, 2, What::killed, 1, true});
-    const measure::Programs found = run.end();
+    const metrics::Programs found = run.end();
     EXPECT_EQ(found.tally_of(kRestless).has_value(), !dies);
     EXPECT_EQ(found.unjudged.contains(kRestless), dies);
   }
@@ -72,7 +72,7 @@ TEST_F(UnseenIsNoPass, WritesThatClientsNeverSentCountAsRefused) {
   scenario_.publish.versions = 1'000;
   Written run(scenario_);
   run.read_all(3 * kSecond, {run.write(kSecond, 0), run.write(2 * kSecond, 1)});
-  const measure::Programs found = run.end();
+  const metrics::Programs found = run.end();
   EXPECT_EQ(found.tally_of(kRefused).value().count, 1'000U);
   EXPECT_EQ(found.tally_of(kRefused).value().sum, 998);
   EXPECT_EQ(found.unanswered, 998U);
@@ -106,7 +106,7 @@ TEST_F(UnseenIsNoPass, AJoinThatAPausedNodeNeverSeesIsInfinitelyLong) {
   beliefs.look(2 * kSecond);
   beliefs.set_paused(0, false, 3 * kSecond);
   beliefs.look(3 * kSecond);
-  measure::Programs found;
+  metrics::Programs found;
   beliefs.conclude(history::Outages(3, {}), {}, kMinute, found);
   EXPECT_EQ(found.measure(kJoining).greatest, kNever);
 }
@@ -116,7 +116,7 @@ TEST_F(UnseenIsNoPass, AMissedDeathShowsOnlyInTheEnd) {
   Written run(scenario_);
   introduce(run, 3);
   run.add(history::NodeChange{5 * kSecond, 2, What::killed, 1, true});
-  const measure::Finding missed = run.end(kMinute).findings_of(kMistaken).at(0);
+  const metrics::Finding missed = run.end(kMinute).findings_of(kMistaken).at(0);
   EXPECT_EQ(missed.at, 5 * kSecond);
   EXPECT_EQ(shows_at(missed, kMinute), kMinute);
 }

@@ -1,24 +1,24 @@
 // How long a run in haste waits for its cluster, and what a short ending concludes.
 
-#include "programs/checks/wait.hpp"
+#include "checks/wait.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <functional>
 
-#include "programs/checks/signature.hpp"
+#include "checks/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
 namespace {
 
-using measure::Lesson;
+using metrics::Lesson;
 using scenario::Haste;
 
 constexpr Duration kQuietOfWait = 90 * kSecond;
 
-struct Remembering final : measure::Memory {
+struct Remembering final : metrics::Memory {
   using Recall = std::function<std::optional<Duration>(const Lesson&)>;
   explicit Remembering(Recall its_answer) : answer(std::move(its_answer)) {}
   std::optional<Duration> recall(const Lesson& lesson) override { return answer(lesson); }
@@ -34,7 +34,7 @@ Remembering having_seen(bool has_seen_it) {
 
 /// Looks as a run does, until the wait is over. `lacking` says how many versions nodes lack after some time.
 /// A second takes 100 steps of work.
-std::pair<Duration, measure::Waits> waited(const Haste& haste,
+std::pair<Duration, metrics::Waits> waited(const Haste& haste,
                                            const std::function<std::uint64_t(Duration)>& lacking,
                                            Standing standing = Standing::fails,
                                            Remembering memory = having_seen(false)) {
@@ -47,7 +47,7 @@ std::pair<Duration, measure::Waits> waited(const Haste& haste,
       open.failures.push_back({{.flaw = {"lacks"}, .lacking = left}, figure_named(kMissing), standing});
     wait.look(time, open, false, static_cast<std::uint64_t>(100 * time / kSecond));
   }
-  measure::Waits waits;
+  metrics::Waits waits;
   wait.report(waits);
   return {time, waits};
 }
@@ -84,7 +84,7 @@ TEST(Wait, EndsWithTheQuietTimeWithoutPatienceOrForAKnownFailure) {
 }
 
 TEST(Wait, GoesOnWhileThatShowsProgressAndSaysHowLongItTook) {
-  const measure::Waits waits = waited(patient(), [](Duration time) {
+  const metrics::Waits waits = waited(patient(), [](Duration time) {
                                  return time < 200 * kSecond ? 2U : time < 8 * kMinute ? 1U : 0U;
                                }).second;
   EXPECT_FALSE(waits.outlasted);
@@ -98,7 +98,7 @@ TEST(Wait, EndsOnceAFailureThatWasSeenHasLastedLongEnough) {
 }
 
 TEST(Wait, NotesHowSoonTimeMendsAFailure) {
-  const measure::Waits waits =
+  const metrics::Waits waits =
       waited(patient(), [](Duration time) { return time < 7 * kSecond ? 1U : 0U; }).second;
   EXPECT_THAT(waits.mended_after, ::testing::ElementsAre(::testing::Pair(::testing::_, 7 * kSecond)));
   EXPECT_FALSE(waits.needed);
@@ -123,7 +123,7 @@ TEST(AShortEnding, NeitherWarnsOfALossNorCountsIt) {
   for (const bool is_short : {false, true}) {
     Written run(of_best_effort(patient()));
     run.found().waits.is_short = is_short;
-    const measure::Programs found = with_a_loss(run).end();
+    const metrics::Programs found = with_a_loss(run).end();
     EXPECT_EQ(found.count_of(kMissing), is_short ? 0U : 1U);
     EXPECT_EQ(found.lacking, is_short ? 0U : 1U);
     EXPECT_EQ(found.concluded.empty(), is_short);
@@ -153,7 +153,7 @@ TEST(ASearch, TestsAnExcuseOnceForEachSignature) {
     });
     run.add(history::Message{
         .at = kSecond, .from = 0, .to = 2, .what = history::Message::What::delivered, .damaged_by = 1});
-    const measure::Programs found = with_a_loss(run).end();
+    const metrics::Programs found = with_a_loss(run).end();
     EXPECT_EQ(run.second_runs, second_runs);
     EXPECT_EQ(found.count_of(kDamaged), 1U);
     upheld = found.upheld;

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "programs/checks/checks.hpp"
-#include "programs/checks/excusing.hpp"
-#include "programs/checks/flaws.hpp"
+#include "checks/checks.hpp"
+#include "checks/excusing.hpp"
+#include "checks/flaws.hpp"
 
 namespace hearsay::checks {
 
@@ -74,7 +74,7 @@ class Written {
   }
 
   Checks& checks() { return checks_; }
-  measure::Programs& found() { return found_; }
+  metrics::Programs& found() { return found_; }
   const history::History& history() const { return history_; }
 
   /// The end of the run. More records may follow before `finish`.
@@ -84,8 +84,8 @@ class Written {
   }
 
   /// `without` are the findings of the run without the excusing faults.
-  measure::Programs finish(const std::string& why_broken_off = "",
-                           const std::vector<measure::Finding>& without = {}) {
+  metrics::Programs finish(const std::string& why_broken_off = "",
+                           const std::vector<metrics::Finding>& without = {}) {
     checks_.finish(why_broken_off);
     const ControlResult control = {.has_run = true, .findings = without};
     const ControlResult clean = {.has_run = true};
@@ -102,19 +102,19 @@ class Written {
     return found_;
   }
 
-  measure::Programs end(Tick at = 60 * kSecond) {
+  metrics::Programs end(Tick at = 60 * kSecond) {
     conclude(at);
     return finish();
   }
 
   int second_runs = 0;
   std::optional<history::Excuse::Cause> true_cause;  ///< A run without it has no findings.
-  std::shared_ptr<measure::Memory> memory = std::make_shared<measure::Memory>();
+  std::shared_ptr<metrics::Memory> memory = std::make_shared<metrics::Memory>();
 
  private:
   scenario::Scenario scenario_;
   history::History history_{scenario_, true};
-  measure::Programs found_;
+  metrics::Programs found_;
   Checks checks_{scenario_, history_, found_};
 };
 

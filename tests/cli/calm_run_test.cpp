@@ -1,15 +1,14 @@
-#include "describing/calm_run.hpp"
+#include "discovery/calm_run.hpp"
 
 #include <gtest/gtest.h>
 
-#include "tests/questions/scripted_runner.hpp"
+#include "tests/support/scripted_runner.hpp"
 
-namespace hearsay::describing {
+namespace hearsay::discovery {
 namespace {
 
 TEST(APreparatoryRun, HasATrafficLimitThatEndsAStorm) {
-  questions::ScriptedRunner scripted(
-      [](const scenario::Scenario& run) { return questions::outcome_with(run); });
+  ScriptedRunner scripted([](const scenario::Scenario& run) { return outcome_with(run); });
   trouble_of(scripted,
              "cluster.nodes = 3\n[nodes]\ncommand = 'it'\nport = 1\nwrite.run = 'put {version}'\nread.log = "
              "'got (.+)'",
@@ -20,4 +19,4 @@ TEST(APreparatoryRun, HasATrafficLimitThatEndsAStorm) {
 }
 
 }  // namespace
-}  // namespace hearsay::describing
+}  // namespace hearsay::discovery

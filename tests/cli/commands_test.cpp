@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "cli/commands/commands.hpp"
-#include "describing/shipped.hpp"
+#include "discovery/shipped.hpp"
 #include "scenario/load.hpp"
 #include "tests/cli/process.hpp"
 
@@ -80,7 +80,7 @@ TEST(List, HasASchemaThatKnowsEveryKeyOfTheScenarios) {
   for (const auto& file : std::filesystem::recursive_directory_iterator(HEARSAY_SCENARIOS)) {
     if (file.path().extension() != ".toml") continue;
     const bool is_of_image = file.path().parent_path().filename() == "images";
-    scenario::Table tree = is_of_image ? describing::shipped_tree("images/" + file.path().stem().string())
+    scenario::Table tree = is_of_image ? discovery::shipped_tree("images/" + file.path().stem().string())
                                        : scenario::load(file.path()).tree;
     for (const char* const of_recognition : {"probe", "credentials", "quiet", "premises", "formed_by"})
       if (is_of_image) tree.erase(of_recognition);

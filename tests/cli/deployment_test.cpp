@@ -9,7 +9,7 @@
 #include <string>
 #include <tuple>
 
-#include "programs/host/private_paths.hpp"
+#include "host/private_paths.hpp"
 #include "tests/cli/servers.hpp"
 #include "tests/support/build.hpp"
 #include "tests/support/needs.hpp"

@@ -8,25 +8,25 @@
 #include <string>
 
 #include "base/check.hpp"
-#include "measure/event_digest.hpp"
+#include "metrics/event_digest.hpp"
 #include "runner/worlds.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {
 namespace {
 
-using measure::Event;
+using metrics::Event;
 using ::testing::AllOf;
 using ::testing::EndsWith;
 using ::testing::HasSubstr;
 using ::testing::ThrowsMessage;
 
-using Teller = std::function<void(measure::EventSink&)>;
+using Teller = std::function<void(metrics::EventSink&)>;
 
 /// At each instant i below `count`, node i learns a version. Only at the last instant, node `last` does
 /// instead.
 Teller learnings(NodeId count, NodeId last) {
-  return [=](measure::EventSink& sink) {
+  return [=](metrics::EventSink& sink) {
     for (NodeId node = 0; node < count; ++node)
       sink.happened(
           {.at = node, .kind = Event::Kind::learn, .version = 1, .to = node + 1 == count ? last : node});
@@ -61,7 +61,7 @@ TEST(FirstDifference, MayBeThatOneTraceHasEnded) {
 
 TEST(FirstDifference, OrderWithinAnInstantIsNone) {
   const auto pair = [](NodeId first, NodeId second) {
-    return [=](measure::EventSink& sink) {
+    return [=](metrics::EventSink& sink) {
       for (const NodeId node : {first, second}) sink.happened({.kind = Event::Kind::learn, .to = node});
     };
   };
@@ -82,7 +82,7 @@ class Planned {
     return [this](const scenario::Scenario& scenario, engine::Observer& observer) {
       const One& one = runs_.at(done_++);
       one.tell(*observer.events());
-      measure::Outcome outcome;
+      metrics::Outcome outcome;
       outcome.seed = scenario.seed;
       outcome.interrupted = one.interrupted;
       return outcome;
@@ -96,7 +96,7 @@ class Planned {
   std::size_t done_ = 0;
 };
 
-measure::Outcome check(Planned& world) {
+metrics::Outcome check(Planned& world) {
   scenario::Scenario scenario;
   scenario.seed = 7;
   engine::Observer observer;
@@ -108,7 +108,7 @@ const Teller kOther = learnings(3, 9);
 
 TEST(Checked, TheSameEventsGiveTheOutcomeWithTheirDigest) {
   Planned world({{kOne}, {kOne}});
-  measure::EventDigest digest;
+  metrics::EventDigest digest;
   kOne(digest);
   EXPECT_EQ(check(world).trace_digest, digest.digest());
   EXPECT_EQ(world.done(), 2U);

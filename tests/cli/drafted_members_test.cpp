@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "describing/drafted_requests.hpp"
+#include "discovery/drafted_requests.hpp"
 #include "runner/load.hpp"
 #include "tests/cli/servers.hpp"
 
@@ -17,13 +17,13 @@ using DraftedMembers = WithServers;
 TEST_F(DraftedMembers, StayIfTheyShowABug_ButNotIfTheirRunCannotStart) {
   const scenario::Programs programs = runner::load_text(server(""), "it.toml", {}).programs;
   for (const bool shows_a_bug : {false, true}) {
-    const auto why_not = [shows_a_bug](const describing::DraftedRequests&, std::string_view) {
-      describing::Trouble trouble = {"it went wrong"};
-      if (shows_a_bug) trouble.bug = measure::Flaw{"comes-back"};
+    const auto why_not = [shows_a_bug](const discovery::DraftedRequests&, std::string_view) {
+      discovery::Trouble trouble = {"it went wrong"};
+      if (shows_a_bug) trouble.bug = metrics::Flaw{"comes-back"};
       return trouble;
     };
     const std::string members =
-        describing::tried_requests(programs, {.udp = {8000}, .talks = true}, 8000, why_not, false).members;
+        discovery::tried_requests(programs, {.udp = {8000}, .talks = true}, 8000, why_not, false).members;
     EXPECT_EQ(scenario::has_members(runner::load_text(server("", members), "draft.toml", {})), shows_a_bug)
         << members;
   }

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "programs/host/private_paths.hpp"
+#include "host/private_paths.hpp"
 #include "tests/cli/single_runs.hpp"
 
 namespace hearsay::cli {

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "programs/images/cache.hpp"
-#include "programs/images/packed.hpp"
+#include "harness/images/cache.hpp"
+#include "harness/images/packed.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "models/theory/push_law.hpp"
+#include "sim/theory/push_law.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "results/record/files.hpp"
-#include "results/record/nights.hpp"
+#include "store/record/files.hpp"
+#include "store/record/nights.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {

@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "programs/purpose.hpp"
+#include "harness/purpose.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
 #include "runner/runner.hpp"
@@ -55,9 +55,9 @@ TEST_F(WritesAfterFaults, AShortEndingOfASearchStillSeesARefusal) {
                             fault("cut", "partition", "between = [0, '*']\nat = '1s'\nfor = '5s'"),
                         "it.toml", {"clients.quiet=90s"});
   runner::LocalRunner local(1);
-  const measure::Outcome outcome = runner::run_once(
-      local, programs::prepare(
-                 refusing, {.purpose = scenario::Purpose::generated, .ending = programs::RunEnding::brief}));
+  const metrics::Outcome outcome = runner::run_once(
+      local, harness::prepare(
+                 refusing, {.purpose = scenario::Purpose::generated, .ending = harness::RunEnding::brief}));
   EXPECT_TRUE(outcome.programs.value().waits.is_short);
   EXPECT_GT(outcome.programs.value().count_of("read_only"), 0U);
 }

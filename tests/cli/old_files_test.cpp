@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "results/store/sqlite.hpp"
+#include "store/sqlite.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {

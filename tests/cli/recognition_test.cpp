@@ -7,20 +7,20 @@
 #include <functional>
 #include <string>
 
-#include "describing/completion.hpp"
-#include "describing/drafted_requests.hpp"
-#include "questions/tests/list.hpp"
-#include "results/verdict/caveats.hpp"
+#include "discovery/completion.hpp"
+#include "discovery/drafted_requests.hpp"
 #include "runner/load.hpp"
 #include "scenario/compose/compose.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/mount_date.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/written.hpp"
+#include "search/list.hpp"
 #include "tests/cli/process.hpp"
-#include "tests/questions/scripted_runner.hpp"
+#include "tests/support/scripted_runner.hpp"
+#include "verdict/caveats.hpp"
 
-namespace hearsay::describing {
+namespace hearsay::discovery {
 namespace {
 
 using scenario::Ask;
@@ -37,11 +37,11 @@ class Recognition : public ::testing::Test {
                              " }\n  b: *it\n  c: *it\n  web: { image: it }\n" + networks_;
     scenario::Table tree = scenario::compose::description_of({yaml, "compose.yaml", {}}, {}).tree;
     scenario::merge(tree, scenario::parse_toml(more, "it.toml"));
-    questions::ScriptedRunner runner([&](const Scenario& run) {
-      measure::Outcome outcome = questions::outcome_with(run);
+    ScriptedRunner runner([&](const Scenario& run) {
+      metrics::Outcome outcome = outcome_with(run);
       for (NodeId node = 0; node < run.cluster.nodes; ++node) {
         auto& service = outcome.programs->traffic.services.emplace_back(
-            measure::Programs::Service{.senders = senders_.at(node),
+            metrics::Programs::Service{.senders = senders_.at(node),
                                        .program = node < servers_ ? program : other_program_,
                                        .tcp = ports_.at(node)});
         for (const auto& [name, ask] : scenario::server_of(run.programs, node).invariants)
@@ -60,7 +60,7 @@ class Recognition : public ::testing::Test {
 
   static const Server& on(const Scenario& it, NodeId node) { return scenario::server_of(it.programs, node); }
   static verdict::Verdict verdict_of(const Scenario& it) {
-    return verdict::judge(it, questions::outcome_with(it)).verdict;
+    return verdict::judge(it, outcome_with(it)).verdict;
   }
 
   std::string keys_ = "command: serve";
@@ -73,7 +73,7 @@ class Recognition : public ::testing::Test {
   std::vector<std::set<std::uint16_t>> ports_ = {{6379}, {6379}, {6379}, {80}};
   std::function<bool(const Scenario&, NodeId, const Ask&)> answers_ = [](const Scenario&, NodeId,
                                                                          const Ask&) { return true; };
-  std::function<void(const Server&, measure::Outcome&)> judge_ = [](const Server&, measure::Outcome&) {};
+  std::function<void(const Server&, metrics::Outcome&)> judge_ = [](const Server&, metrics::Outcome&) {};
   Completion done_;
 };
 
@@ -122,7 +122,7 @@ TEST_F(Recognition, WaitsForAServerThatAcceptsItsPasswordOnlyLate) {
 
 TEST_F(Recognition, TellsNodesToMeetOnlyIfTheyDoNotByThemselves) {
   EXPECT_FALSE(on(completed("redis-server"), 0).setup);
-  judge_ = [](const Server& asked, measure::Outcome&) {
+  judge_ = [](const Server& asked, metrics::Outcome&) {
     if (asked.members && !asked.setup) throw CannotRun("no cluster");
   };
   const Scenario it = completed("redis-server");
@@ -131,7 +131,7 @@ TEST_F(Recognition, TellsNodesToMeetOnlyIfTheyDoNotByThemselves) {
 }
 
 TEST_F(Recognition, DoesNotFinishTheWorkOfAJob) {
-  judge_ = [](const Server& asked, measure::Outcome& outcome) {
+  judge_ = [](const Server& asked, metrics::Outcome& outcome) {
     outcome.programs->traffic.services.back().has_finished = true;
     if (asked.members && !asked.setup) throw CannotRun("no cluster");
   };
@@ -139,7 +139,7 @@ TEST_F(Recognition, DoesNotFinishTheWorkOfAJob) {
 }
 
 TEST_F(Recognition, KeepsMembersThatNeverMeet) {
-  judge_ = [](const Server& asked, measure::Outcome&) {
+  judge_ = [](const Server& asked, metrics::Outcome&) {
     if (asked.members) throw CannotRun("no cluster");
   };
   EXPECT_TRUE(on(completed("redis-server"), 0).members);
@@ -147,7 +147,7 @@ TEST_F(Recognition, KeepsMembersThatNeverMeet) {
 }
 
 TEST_F(Recognition, BlamesTheMissingNodeIfAScenarioNeedsWrites) {
-  judge_ = [](const Server& asked, measure::Outcome&) {
+  judge_ = [](const Server& asked, metrics::Outcome&) {
     if (asked.members) throw CannotRun("node 2 is missing");
   };
   needing_requests_ = "publish.versions = 3";
@@ -156,10 +156,9 @@ TEST_F(Recognition, BlamesTheMissingNodeIfAScenarioNeedsWrites) {
 }
 
 TEST_F(Recognition, KeepsACheckWithAWrongAnswer_ButNoneThatSeesNothing) {
-  judge_ = [](const Server& asked, measure::Outcome& outcome) {
+  judge_ = [](const Server& asked, metrics::Outcome& outcome) {
     if (asked.read) throw CannotRun("no read showed any write");
-    if (asked.agree)
-      questions::add_finding(outcome, "crashes", {.text = "no answer", .flaw = {"unanswered"}});
+    if (asked.agree) add_finding(outcome, "crashes", {.text = "no answer", .flaw = {"unanswered"}});
   };
   const Scenario it = completed("redis-server");
   EXPECT_TRUE(on(it, 0).agree);
@@ -169,10 +168,10 @@ TEST_F(Recognition, KeepsACheckWithAWrongAnswer_ButNoneThatSeesNothing) {
 TEST_F(Recognition, AServerThatAnswersNothingIsNoPass_AndAnUnknownOneGetsACaveat) {
   answers_ = [](const Scenario&, NodeId, const Ask&) { return false; };
   const Scenario known = completed("redis-server");
-  EXPECT_EQ(verdict::judge(known, questions::outcome_with(known)).reasons.size(), 1U);
+  EXPECT_EQ(verdict::judge(known, outcome_with(known)).reasons.size(), 1U);
   EXPECT_EQ(verdict_of(known), verdict::Verdict::inconclusive);
   const Scenario unknown = completed("mine");
-  EXPECT_TRUE(verdict::judge(unknown, questions::outcome_with(unknown)).reasons.empty());
+  EXPECT_TRUE(verdict::judge(unknown, outcome_with(unknown)).reasons.empty());
   EXPECT_EQ(verdict::caveats_of(unknown, {}).size(), 1U);
 }
 
@@ -182,7 +181,7 @@ TEST_F(Recognition, OwnServicesThatGossipGetFaultsBesideAKnownServer) {
   const Scenario it = completed("redis-server");
   EXPECT_THAT(done_.caveats, ::testing::Contains(HasSubstr("of c, web")));
   const auto step_of = [&](const char* test, std::uint64_t seed) {
-    return questions::test_named(test, questions::subject_of(it), seed).test.toml();
+    return search::test_named(test, search::subject_of(it), seed).test.toml();
   };
   EXPECT_THAT(step_of("dead machine", 1), HasSubstr("nodes = [1, 3]"));
   for (std::uint64_t seed = 1; seed < 9; ++seed)
@@ -200,7 +199,7 @@ TEST_F(Recognition, TwoCachesThatNeverTalkAreNoCluster) {
 
 TEST_F(Recognition, ConsulKeepsAWriteThatFails_AndNeedsAQuorumOfItsServers) {
   answers_ = [](const Scenario&, NodeId node, const Ask& ask) { return node < 2 || ask.jq.empty(); };
-  judge_ = [](const Server& asked, measure::Outcome&) {
+  judge_ = [](const Server& asked, metrics::Outcome&) {
     if (asked.write) throw WritesFail("no leader");
   };
   const Scenario it = completed("consul");
@@ -287,4 +286,4 @@ TEST_F(Recognition, ADraftHasNoGuessThatFailed) {
 }
 
 }  // namespace
-}  // namespace hearsay::describing
+}  // namespace hearsay::discovery

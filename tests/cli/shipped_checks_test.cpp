@@ -7,16 +7,16 @@
 #include <utility>
 #include <vector>
 
-#include "describing/shipped.hpp"
-#include "questions/check_sides.hpp"
-#include "results/verdict/caveats.hpp"
+#include "compare/check_sides.hpp"
+#include "discovery/shipped.hpp"
 #include "runner/load.hpp"
 #include "scenario/keys.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
-#include "tests/questions/scripted_runner.hpp"
+#include "tests/support/scripted_runner.hpp"
+#include "verdict/caveats.hpp"
 
-namespace hearsay::describing {
+namespace hearsay::discovery {
 namespace {
 
 scenario::Scenario shipped_scenario(const std::string& name, const std::vector<std::string>& settings = {}) {
@@ -50,16 +50,16 @@ TEST(ShippedChecks, OnlyRedisClusterSaysThatItsWritesArePublished) {
 TEST(ShippedChecks, AnInvariantThatTheBaselineLacksIsLeftOut_UnlessTheUserAddedIt) {
   const auto work_with = [](const std::string& setting) {
     const scenario::Scenario it = shipped_scenario("nomad", {setting});
-    return questions::Comparison{it, scenario::keys_of(*it.written), 1};
+    return compare::Comparison{it, scenario::keys_of(*it.written), 1};
   };
-  const questions::Comparison old = work_with("nodes.invariants.leader=false");
+  const compare::Comparison old = work_with("nodes.invariants.leader=false");
   std::vector all = {work_with("nodes.invariants.own={ http = 'GET /' }")};
-  questions::attach_baseline(
-      {{old.scenario.name, questions::block_of(old, questions::outcome_with(old.scenario), {})}}, {}, all);
+  compare::attach_baseline({{old.scenario.name, compare::block_of(old, outcome_with(old.scenario), {})}}, {},
+                           all);
   EXPECT_THAT(all[0].scenario.programs.server.value().invariants,
               ::testing::ElementsAre(::testing::Key("alive"), ::testing::Key("own")));
   EXPECT_THAT(all[0].set, ::testing::ElementsAre("nodes.invariants.leader=false"));
 }
 
 }  // namespace
-}  // namespace hearsay::describing
+}  // namespace hearsay::discovery

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "questions/story.hpp"
 #include "runner/load.hpp"
 #include "tests/cli/process.hpp"
+#include "triage/story.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -20,7 +20,7 @@ using ::testing::Not;
 class StoryOfAFailure : public ::testing::Test {
  protected:
   StoryOfAFailure() {
-    story_.happened({.at = 0, .kind = measure::Event::Kind::learn, .version = 1, .from = kInitiator});
+    story_.happened({.at = 0, .kind = metrics::Event::Kind::learn, .version = 1, .from = kInitiator});
   }
 
   void send(int second, NodeId from, NodeId to, Version version, bool is_dropped) {
@@ -40,16 +40,16 @@ nodes.command = "./node"
 fault = [{ name = "cut", kind = "drop", probability = 0.5 }])",
                                                           "it", {});
     const std::vector<std::string> lines = story_.lines(scenario, {.version = 1, .node = 9});
-    EXPECT_LE(lines.size(), questions::Story::kMostLines);
+    EXPECT_LE(lines.size(), triage::Story::kMostLines);
     std::string text;
     for (const std::string& line : lines) {
-      EXPECT_LE(line.size(), questions::Story::kWidth) << line;
+      EXPECT_LE(line.size(), triage::Story::kWidth) << line;
       text += line.substr(line.find_first_not_of(' ')) + ' ';
     }
     return text;
   }
 
-  questions::Story story_;
+  triage::Story story_;
 };
 
 TEST_F(StoryOfAFailure, KeepsTheDroppedMessagesToTheNodeAmongThousandsOfOthers) {
@@ -65,7 +65,7 @@ TEST_F(StoryOfAFailure, KeepsTheDroppedMessagesToTheNodeAmongThousandsOfOthers) 
 }
 
 TEST_F(StoryOfAFailure, TellsWhatANewNodeLearnsAtOnceAndNotThatItKnowsNobody) {
-  using Kind = measure::Event::Kind;
+  using Kind = metrics::Event::Kind;
   const auto believe = [this](Tick at, Kind kind, const std::vector<NodeId>& others) {
     for (const NodeId about : others) story_.happened({.at = at, .kind = kind, .from = 9, .to = about});
   };
@@ -88,7 +88,7 @@ TEST_F(StoryOfAFailure, CountsTheDroppedMessagesOfManySendersTogether) {
 
 TEST_F(StoryOfAFailure, LeavesRoomForMessagesAmongManyWrites) {
   for (Version version = 2; version <= 100; ++version)
-    story_.happened({.kind = measure::Event::Kind::learn, .version = version, .from = kInitiator});
+    story_.happened({.kind = metrics::Event::Kind::learn, .version = version, .from = kInitiator});
   send(1, 9, 0, 0, false);
   EXPECT_THAT(story(), HasSubstr("a client makes another write, 99 times"));
   EXPECT_THAT(story(), HasSubstr("node 9 sends"));
@@ -102,7 +102,7 @@ TEST_F(StoryOfAFailure, DoesNotNeedToSeeVersionsInMessages) {
 
 TEST_F(StoryOfAFailure, SplitsALongLineOfALog) {
   const std::string json(100, '{');
-  EXPECT_THAT(questions::Story::paragraph("it logged " + json),
+  EXPECT_THAT(triage::Story::paragraph("it logged " + json),
               ::testing::ElementsAre("it logged", json.substr(0, 76), json.substr(76)));
 }
 

@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "results/store/sqlite.hpp"
 #include "runner/progress.hpp"
+#include "store/sqlite.hpp"
 #include "tests/cli/process.hpp"
 #include "tests/support/build.hpp"
 

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "results/report/characters.hpp"
+#include "report/characters.hpp"
 #include "tests/cli/process.hpp"
 
 namespace hearsay::cli {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cli/runs/stored.hpp"
-#include "results/store/store.hpp"
+#include "store/store.hpp"
 #include "tests/cli/lone_server.hpp"
 
 namespace hearsay::cli {

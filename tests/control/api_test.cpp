@@ -1,4 +1,4 @@
-#include "models/control/api.hpp"
+#include "http_nodes/control/api.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "engine/protocol/protocols.hpp"
 #include "faults/kinds.hpp"
-#include "measure/ledger.hpp"
+#include "gossip/protocol/protocols.hpp"
+#include "metrics/commit_counter.hpp"
 #include "tests/control/fake_cluster.hpp"
 
 namespace hearsay::control {
@@ -182,7 +182,7 @@ TEST_F(ApiTest, HasNoLatencyBeforeTheFirstCommit) {
 }
 
 TEST_F(ApiTest, TellsTheCommitLatency) {
-  measure::Ledger ledger(1, measure::Required::every_node, 5 * kSecond);
+  metrics::Ledger ledger(1, metrics::Required::every_node, 5 * kSecond);
   ledger.open(1, 0);  // misses its deadline
   ledger.learned(ledger.open(2, 0), 0, kSecond);
   ledger.settle(ledger.open(3, 0), kSecond);  // dies out

@@ -7,8 +7,8 @@
 #include <set>
 #include <string>
 
-#include "models/control/api.hpp"
-#include "models/control/json_tree.hpp"
+#include "http_nodes/control/api.hpp"
+#include "http_nodes/control/json_tree.hpp"
 #include "scenario/toml.hpp"
 #include "tests/control/fake_cluster.hpp"
 #include "tests/support/bad_faults.hpp"

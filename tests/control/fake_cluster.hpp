@@ -3,7 +3,7 @@
 #include <set>
 #include <vector>
 
-#include "models/control/controlled.hpp"
+#include "http_nodes/control/controlled.hpp"
 
 namespace hearsay::control {
 
@@ -22,8 +22,8 @@ class FakeCluster final : public Controlled {
             .committed = 0,
             .messages = {}};
   }
-  const measure::CommitLatencies& latencies() override { return measured; }
-  std::vector<measure::Evidence> evidence() override { return seen; }
+  const metrics::CommitLatencies& latencies() override { return measured; }
+  std::vector<metrics::Evidence> evidence() override { return seen; }
   void replace_faults(const std::vector<scenario::Fault>& next, Tick) override {
     faults = next;
     ++replaced;
@@ -42,8 +42,8 @@ class FakeCluster final : public Controlled {
 
   Tick now = 0;
   std::vector<scenario::Fault> faults;
-  std::vector<measure::Evidence> seen;
-  measure::CommitLatencies measured;
+  std::vector<metrics::Evidence> seen;
+  metrics::CommitLatencies measured;
   int replaced = 0;
   std::set<NodeId> down;
   std::set<NodeId> paused;

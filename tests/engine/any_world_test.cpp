@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/engine.hpp"
+#include "gossip/engine/engine.hpp"
 #include "tests/sim/any_scenario.hpp"
 #include "tests/support/build.hpp"
 
@@ -41,7 +41,7 @@ class AnyWorld {
 
   void expect_balanced() {
     EXPECT_EQ(engine_.ledger().messages().in_flight, under_way_.size() + engine_.messages_here());
-    const measure::Messages messages = engine_.finish(false).messages;
+    const metrics::Messages messages = engine_.finish(false).messages;
     EXPECT_EQ(messages.sent, messages.delivered + messages.dropped + messages.failed + messages.in_flight);
   }
 

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "measure/outcome.hpp"
-#include "models/sim/simulation.hpp"
+#include "metrics/outcome.hpp"
+#include "sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::engine {
@@ -13,21 +13,21 @@ namespace {
 
 /// Four nodes get each version from the initiator. Version 1 has long settled when the fault comes at 1.5 s.
 /// Version 2 comes at 2 s.
-measure::Summary summary_with_crash(const std::string& settings, const std::string& crash, int versions = 2) {
+metrics::Summary summary_with_crash(const std::string& settings, const std::string& crash, int versions = 2) {
   const scenario::Scenario scenario = testing::written(
       "cluster.nodes = 4\npublish.fanout = 4\ngossip.interval = \"10ms\"\npublish.versions = " +
       std::to_string(versions) + "\n" + settings +
       "\n[[fault]]\nname = \"crash\"\nkind = \"kill\"\nat = \"1.5s\"\n" + crash);
   Observer observer;
-  const measure::Summary summary = measure::summarize(sim::run(scenario, observer));
-  EXPECT_EQ(summary.coverage, measure::summarize(sim::run_event_by_event(scenario, observer)).coverage);
+  const metrics::Summary summary = metrics::summarize(sim::run(scenario, observer));
+  EXPECT_EQ(summary.coverage, metrics::summarize(sim::run_event_by_event(scenario, observer)).coverage);
   return summary;
 }
 
 constexpr const char* kThreeRestart = "nodes = \"0..2\"\nrestart_after = \"10ms\"\n";
 
 TEST(Coverage, FallsWhenNodesLoseACommittedVersion) {
-  const measure::Summary summary = summary_with_crash("", kThreeRestart);
+  const metrics::Summary summary = summary_with_crash("", kThreeRestart);
   EXPECT_EQ(summary.committed, 2U);
   EXPECT_EQ(summary.coverage, (0.25 + 1) / 2);
 }
@@ -48,14 +48,14 @@ TEST(Coverage, CountsNodesThatAreDownOnlyIfACommitNeedsThem) {
 
 // Version 2 settles while node 0 is down. Node 0 comes back before version 3.
 TEST(Coverage, CountsANodeThatCameBackWithoutAVersion) {
-  const measure::Summary summary = summary_with_crash(
+  const metrics::Summary summary = summary_with_crash(
       "cluster.commit = \"alive\"", "nodes = 0\nrestart_after = \"1s\"\nstate = \"keep\"", 3);
   EXPECT_EQ(summary.committed, 3U);
   EXPECT_EQ(summary.coverage, (1 + 0.75 + 1) / 3);
 }
 
 TEST(Coverage, IsZeroWhenAllNodesAreDownAndWiped) {
-  const measure::Summary summary = summary_with_crash("cluster.commit = \"alive\"", "nodes = \"0..3\"");
+  const metrics::Summary summary = summary_with_crash("cluster.commit = \"alive\"", "nodes = \"0..3\"");
   EXPECT_EQ(summary.committed, 1U);
   EXPECT_EQ(summary.coverage, 0);
 }

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "engine/engine.hpp"
-#include "engine/protocol/protocols.hpp"
-#include "models/sim/simulation.hpp"
+#include "gossip/engine/engine.hpp"
+#include "gossip/protocol/protocols.hpp"
+#include "sim/simulation.hpp"
 #include "tests/support/bad_faults.hpp"
 #include "tests/support/build.hpp"
 #include "tests/support/written.hpp"
@@ -178,8 +178,8 @@ TEST(Delivery, OnlyAVersionThatNobodyHoldsIsLost) {
     scenario::Scenario scenario = testing::written(toml);
     scenario.cluster.commit = scenario::CommitRule::alive;
     Observer observer;
-    for (const measure::VersionRecord& version : sim::run(scenario, observer).versions)
-      ASSERT_TRUE(version.end == measure::End::committed || version.holding == 0) << version.version << '\n'
+    for (const metrics::VersionRecord& version : sim::run(scenario, observer).versions)
+      ASSERT_TRUE(version.end == metrics::End::committed || version.holding == 0) << version.version << '\n'
                                                                                   << toml;
   });
 }

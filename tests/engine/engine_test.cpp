@@ -1,6 +1,6 @@
 // Publishes, rounds and messages of a run.
 
-#include "engine/engine.hpp"
+#include "gossip/engine/engine.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -28,21 +28,21 @@ publish.interval = "10ms"
 const std::string kLossy = "[[fault]]\nname = \"wifi\"\nkind = \"drop\"\nprobability = \"30%\"\n";
 
 TEST(Engine, WhatAllLearnedTookItsExactNumberOfMessages) {
-  const measure::Outcome outcome = VirtualWorld(kSix).run();
+  const metrics::Outcome outcome = VirtualWorld(kSix).run();
   ASSERT_EQ(outcome.versions.size(), 20U);
-  for (const measure::VersionRecord& version : outcome.versions) {
-    EXPECT_EQ(version.end, measure::End::committed);
+  for (const metrics::VersionRecord& version : outcome.versions) {
+    EXPECT_EQ(version.end, metrics::End::committed);
     EXPECT_EQ(version.sent, 6U * 5 * 3 + 3);
   }
   EXPECT_EQ(outcome.messages.sent, 20U * 93);
   EXPECT_EQ(outcome.messages.delivered, 20U * 93);
   EXPECT_EQ(outcome.messages.in_flight, 0U);
-  EXPECT_EQ(outcome.unit, measure::Unit::version);
+  EXPECT_EQ(outcome.unit, metrics::Unit::version);
 }
 
 TEST(Engine, ThePublishMayHaveAFanoutOfItsOwn) {
-  const measure::Outcome outcome = VirtualWorld(kSix + "publish.fanout = 6\n").run();
-  for (const measure::VersionRecord& version : outcome.versions) EXPECT_EQ(version.sent, 6U * 5 * 3 + 6);
+  const metrics::Outcome outcome = VirtualWorld(kSix + "publish.fanout = 6\n").run();
+  for (const metrics::VersionRecord& version : outcome.versions) EXPECT_EQ(version.sent, 6U * 5 * 3 + 6);
 }
 
 /// A cluster of random size, gossip interval and latency, with some loss. The initiator sends each version
@@ -74,12 +74,12 @@ probability = "{}%"
 
 RC_GTEST_PROP(Engine, EveryNodeThatLearnedSentAllItsRounds, ()) {
   const scenario::Scenario scenario = any_scenario();
-  const measure::Outcome outcome = VirtualWorld(scenario).run();
+  const metrics::Outcome outcome = VirtualWorld(scenario).run();
   const std::uint64_t a_node =
       scenario.gossip.get<std::uint64_t>("fanout") * scenario.gossip.get<std::uint64_t>("rounds");
-  for (const measure::VersionRecord& version : outcome.versions) {
+  for (const metrics::VersionRecord& version : outcome.versions) {
     RC_ASSERT(version.sent == scenario.publish.fanout + version.learnings * a_node);
-    RC_ASSERT((version.end == measure::End::committed) == (version.learnings == scenario.cluster.nodes));
+    RC_ASSERT((version.end == metrics::End::committed) == (version.learnings == scenario.cluster.nodes));
   }
   RC_ASSERT(outcome.messages.in_flight == 0U);
   RC_ASSERT(outcome.messages.sent == outcome.messages.delivered + outcome.messages.dropped);
@@ -89,9 +89,9 @@ RC_GTEST_PROP(Engine, EveryNodeThatLearnedSentAllItsRounds, ()) {
 using Arrivals = std::map<std::pair<Version, NodeId>, Tick>;
 
 /// When each version first reached each node.
-Arrivals first_arrivals(const std::vector<measure::Event>& sent) {
+Arrivals first_arrivals(const std::vector<metrics::Event>& sent) {
   Arrivals first;
-  for (const measure::Event& message : sent) {
+  for (const metrics::Event& message : sent) {
     if (message.fate != kGoesOn) continue;
     const auto [entry, fresh] =
         first.try_emplace({message.version, message.to}, message.at + message.duration);
@@ -106,7 +106,7 @@ RC_GTEST_PROP(Engine, RoundsComeAtTheirInstantsToDistinctNodes, ()) {
   world.run();
   const Arrivals learned = first_arrivals(world.sent());
   std::set<std::tuple<Version, NodeId, Round, NodeId>> targets;
-  for (const measure::Event& message : world.sent()) {
+  for (const metrics::Event& message : world.sent()) {
     RC_ASSERT(targets.emplace(message.version, message.from, message.round, message.to).second);
     if (message.from == kInitiator) {
       RC_ASSERT(message.at == message.version * scenario.publish.interval);
@@ -128,13 +128,13 @@ TEST(Engine, WhoLearnsDoesNotDependOnTiming) {
                         " }\npublish = { versions = 50, interval = \"7ms\", retry = false }\n" + kLossy)
         .run();
   };
-  const measure::Outcome one = run("1ms", "interval = \"10ms\"");
+  const metrics::Outcome one = run("1ms", "interval = \"10ms\"");
   std::uint64_t lost = 0;
-  for (const measure::VersionRecord& version : one.versions)
-    lost += version.end == measure::End::lost ? 1 : 0;
+  for (const metrics::VersionRecord& version : one.versions)
+    lost += version.end == metrics::End::lost ? 1 : 0;
   ASSERT_GT(lost, 0U);
   ASSERT_LT(lost, 50U);
-  for (const measure::Outcome& other :
+  for (const metrics::Outcome& other :
        {run("1us..300ms", "interval = \"10ms\""), run("1us", "interval = \"3ms\", first = \"at-once\""),
         run("5ms..6ms", "interval = \"1s\"")}) {
     EXPECT_EQ(other.learned_digest, one.learned_digest);
@@ -188,9 +188,9 @@ TEST(Engine, WhatHoldsBackIsCountedAndLatencyIsNot) {
   const std::string slow =
       "[[fault]]\nname = \"slow\"\nkind = \"delay\"\ndelay = \"5ms\"\nfrom = \"initiator\"\n";
   VirtualWorld world(kSix + slow);
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.messages.delayed, 20U * 3);
-  for (const measure::Event& message : world.sent())
+  for (const metrics::Event& message : world.sent())
     EXPECT_EQ(message.duration, message.from == kInitiator ? 6000U : 1000U);
 }
 
@@ -205,9 +205,9 @@ TEST(Engine, TwoRandomChoicesMakeTheRunTheUnit) {
   const auto unit = [](const std::string& selectors) {
     return VirtualWorld(kSix + kLossy + selectors).run().unit;
   };
-  EXPECT_EQ(unit("from = [0, 1]"), measure::Unit::version);
-  EXPECT_EQ(unit("from = { count = 2 }"), measure::Unit::version);
-  EXPECT_EQ(unit("from = { count = 2 }\nto = { count = 2 }"), measure::Unit::run);
+  EXPECT_EQ(unit("from = [0, 1]"), metrics::Unit::version);
+  EXPECT_EQ(unit("from = { count = 2 }"), metrics::Unit::version);
+  EXPECT_EQ(unit("from = { count = 2 }\nto = { count = 2 }"), metrics::Unit::run);
 }
 
 TEST(Engine, AnEndlessRunPublishesOnAndOn) {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "engine/engine.hpp"
+#include "gossip/engine/engine.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::engine {
@@ -18,7 +18,7 @@ TEST(Example, SpreadsAVersion) {
     const std::span<Event> due = engine.take(engine.end());
     engine.apply_events(due.front().at, due);
   }
-  const measure::Outcome outcome = engine.finish(false);
+  const metrics::Outcome outcome = engine.finish(false);
   EXPECT_EQ(outcome.versions[0].holding, 10U);
   EXPECT_EQ(outcome.messages.sent, 110U);
 }

@@ -31,14 +31,14 @@ std::string any_node_fault(int name) {
 
 /// How many messages should have reached their receivers by now.
 std::size_t due_until_now(const VirtualWorld& world) {
-  return static_cast<std::size_t>(std::ranges::count_if(world.sent(), [&](const measure::Event& message) {
+  return static_cast<std::size_t>(std::ranges::count_if(world.sent(), [&](const metrics::Event& message) {
     return message.fate == kGoesOn && message.at + message.duration <= world.now();
   }));
 }
 
 /// How many messages were delivered or failed. Others may wait at nodes that are paused or slow.
 std::size_t ended(const VirtualWorld& world) {
-  return world.all(measure::Event::Kind::deliver).size() + world.all(measure::Event::Kind::fail).size();
+  return world.all(metrics::Event::Kind::deliver).size() + world.all(metrics::Event::Kind::fail).size();
 }
 
 RC_GTEST_PROP(Heal, MeansHealed, ()) {
@@ -61,7 +61,7 @@ publish = {{ versions = 9, interval = "{}us", deadline = "1h" }}
   }
   RC_ASSERT(due_until_now(world) == ended(world));
   const std::size_t changes = world.changes().size();
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   RC_ASSERT(world.changes().size() == changes);
   RC_ASSERT(outcome.messages.in_flight == 0U);
 }

@@ -1,11 +1,11 @@
-#include "engine/holdings.hpp"
+#include "gossip/engine/holdings.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
 #include <cstdint>
 
-#include "measure/ledger.hpp"
+#include "metrics/commit_counter.hpp"
 
 namespace hearsay::engine {
 namespace {
@@ -15,7 +15,7 @@ RC_GTEST_PROP(Holdings, AgreeWithTheLedger, ()) {
   constexpr NodeId kNodes = 2;
   constexpr Slot kSlots = 6;
   constexpr int kSteps = 80;
-  measure::Ledger ledger(kNodes, measure::Required::every_node, kSecond);
+  metrics::Ledger ledger(kNodes, metrics::Required::every_node, kSecond);
   Holdings holdings(kNodes, ledger);
   for (Slot slot = 0; slot < kSlots; ++slot) ledger.open(Version{slot} + 1, 0);
   std::uint32_t notes[kNodes][kSlots] = {};

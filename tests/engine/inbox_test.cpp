@@ -1,4 +1,4 @@
-#include "engine/inbox.hpp"
+#include "gossip/engine/inbox.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

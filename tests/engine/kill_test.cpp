@@ -30,14 +30,14 @@ std::string kill(const std::string& at, const std::string& more) {
 /// When node 0 sent its batches, and in which life.
 std::vector<std::pair<Tick, Life>> batches_of_node_0(const VirtualWorld& world) {
   std::vector<std::pair<Tick, Life>> batches;
-  for (const measure::Event& message : world.sent())
+  for (const metrics::Event& message : world.sent())
     if (message.from == 0 && message.to == 0) batches.emplace_back(message.at / kMillisecond, message.life);
   return batches;
 }
 
 TEST(KillInARun, WithoutOneEverythingArrives) {
   VirtualWorld world(kCluster);
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.messages.sent, 3U + 3 * 2 * 3);
   EXPECT_EQ(outcome.messages.failed, 0U);
   EXPECT_EQ(outcome.versions[0].latency(), kMillisecond);
@@ -47,7 +47,7 @@ TEST(KillInARun, WithoutOneEverythingArrives) {
 
 TEST(KillInARun, RoundsToComeAreGoneAndWhatReachesADeadNodeFails) {
   VirtualWorld world(kill("1005ms", ""));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_THAT(batches_of_node_0(world), IsEmpty());
   EXPECT_EQ(outcome.messages.sent, 3U + 2 * 2 * 3);
   EXPECT_EQ(outcome.messages.failed, 4U);
@@ -57,7 +57,7 @@ TEST(KillInARun, RoundsToComeAreGoneAndWhatReachesADeadNodeFails) {
 
 TEST(KillInARun, OneThatKeptItsStateStartsNoNewRounds) {
   VirtualWorld world(kill("1005ms", "state = \"keep\"\nrestart_after = \"10ms\""));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_THAT(batches_of_node_0(world), IsEmpty());
   EXPECT_EQ(outcome.messages.failed, 2U);
   EXPECT_EQ(outcome.versions[0].learnings, 3U);
@@ -68,7 +68,7 @@ TEST(KillInARun, OneThatKeptItsStateStartsNoNewRounds) {
 
 TEST(KillInARun, OneThatWasWipedLearnsAfreshInItsNextLife) {
   VirtualWorld world(kill("1005ms", "restart_after = \"10ms\""));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_THAT(batches_of_node_0(world), ElementsAre(std::pair(1032, 1), std::pair(1042, 1)));
   EXPECT_EQ(outcome.messages.failed, 2U);
   EXPECT_EQ(outcome.versions[0].learnings, 4U);
@@ -96,20 +96,20 @@ restart_after = "100ms"
 }
 
 TEST(KillInARun, AWipedOneThatNobodyTellsAgainHoldsNothing) {
-  const measure::Outcome outcome = VirtualWorld(kill("1021500us", "restart_after = \"10ms\"")).run();
-  EXPECT_EQ(outcome.versions[0].end, measure::End::committed);
+  const metrics::Outcome outcome = VirtualWorld(kill("1021500us", "restart_after = \"10ms\"")).run();
+  EXPECT_EQ(outcome.versions[0].end, metrics::End::committed);
   EXPECT_EQ(outcome.versions[0].holding, 2U);
 }
 
 TEST(KillInARun, WhatItHasSentIsOnTheWireAndArrives) {
-  const measure::Outcome outcome = VirtualWorld(kill("1011500us", "")).run();
+  const metrics::Outcome outcome = VirtualWorld(kill("1011500us", "")).run();
   EXPECT_EQ(outcome.messages.sent, 3U + 3 * 3 + 2 * 3);
   EXPECT_EQ(outcome.messages.failed, 3U + 2) << "only messages to node 0 fail";
 }
 
 // In each instant, faults on nodes act first.
 TEST(KillInARun, ComesBeforeTheArrivalsAndRoundsOfItsInstant) {
-  const measure::Outcome arrival = VirtualWorld(kill("1001ms", "")).run();
+  const metrics::Outcome arrival = VirtualWorld(kill("1001ms", "")).run();
   EXPECT_EQ(arrival.versions[0].learnings, 2U);
   EXPECT_EQ(arrival.messages.failed, 1U + 4);
   VirtualWorld round(kill("1011ms", ""));

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "engine/engine.hpp"
-#include "models/sim/simulation.hpp"
+#include "gossip/engine/engine.hpp"
+#include "sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::engine {
@@ -38,7 +38,7 @@ class FakeNetwork {
 
 /// A live world without its sockets. The engine hears of a message when it has really arrived, and of other
 /// events when the clock has reached them. The machine reads the clock at least every `most_late`.
-measure::Outcome run_live(const scenario::Scenario& scenario, Observer& observer, Duration most_late = 300) {
+metrics::Outcome run_live(const scenario::Scenario& scenario, Observer& observer, Duration most_late = 300) {
   const World live = {.has_sockets = true};
   Engine engine(scenario, live, observer);
   FakeNetwork network;
@@ -79,8 +79,8 @@ TEST(LiveWorld, AgreesWithTheSimulatedOne) {
     kind = "drop"
     probability = "40%")");
   for (scenario.seed = 1; scenario.seed <= 20; ++scenario.seed) {
-    const measure::Outcome live = run_live(scenario, observer);
-    const measure::Outcome simulated = sim::run(scenario, observer);
+    const metrics::Outcome live = run_live(scenario, observer);
+    const metrics::Outcome simulated = sim::run(scenario, observer);
     EXPECT_EQ(live.learned_digest, simulated.learned_digest);
     EXPECT_EQ(live.messages.sent, simulated.messages.sent);
     EXPECT_EQ(live.messages.dropped, simulated.messages.dropped);
@@ -98,18 +98,18 @@ TEST(LiveWorld, RunsAntiEntropy) {
     name = "loss"
     kind = "drop"
     probability = "40%")");
-  const measure::Outcome outcome = run_live(scenario, observer);
-  EXPECT_EQ(measure::summarize(outcome).committed, outcome.versions.size());
+  const metrics::Outcome outcome = run_live(scenario, observer);
+  EXPECT_EQ(metrics::summarize(outcome).committed, outcome.versions.size());
 }
 
 /// Counts what nodes send.
-class SendCounter final : public Observer, private measure::EventSink {
+class SendCounter final : public Observer, private metrics::EventSink {
  public:
   int sent = 0;
 
  private:
-  measure::EventSink* events() override { return this; }
-  void happened(const measure::Event& event) override { sent += event.kind == measure::Event::Kind::send; }
+  metrics::EventSink* events() override { return this; }
+  void happened(const metrics::Event& event) override { sent += event.kind == metrics::Event::Kind::send; }
   void reached(Tick) override {}
 };
 
@@ -133,16 +133,16 @@ TEST(LiveWorld, ANodeThatIsBehindDoesOneRoundAtATime) {
 }
 
 /// Counts how often windows of faults open and close.
-class WindowCounter final : public Observer, private measure::EventSink {
+class WindowCounter final : public Observer, private metrics::EventSink {
  public:
   int opened = 0;
   int closed = 0;
 
  private:
-  measure::EventSink* events() override { return this; }
-  void happened(const measure::Event& event) override {
-    opened += event.kind == measure::Event::Kind::open;
-    closed += event.kind == measure::Event::Kind::close;
+  metrics::EventSink* events() override { return this; }
+  void happened(const metrics::Event& event) override {
+    opened += event.kind == metrics::Event::Kind::open;
+    closed += event.kind == metrics::Event::Kind::close;
   }
   void reached(Tick) override {}
 };
@@ -168,8 +168,8 @@ TEST(LiveWorld, FaultsDoTheSameHoweverLateTheMachineIs) {
     for = "300ms")");
   WindowCounter in_time;
   WindowCounter late;
-  const measure::Outcome simulated = sim::run(scenario, in_time);
-  const measure::Outcome live = run_live(scenario, late, 100 * kMillisecond);
+  const metrics::Outcome simulated = sim::run(scenario, in_time);
+  const metrics::Outcome live = run_live(scenario, late, 100 * kMillisecond);
   EXPECT_EQ(simulated.faults[0].eligible, 12U);
   EXPECT_EQ(live.faults[0].eligible, 12U);
   EXPECT_EQ(live.faults[0].times, simulated.faults[0].times);

@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <string>
 
-#include "models/sim/simulation.hpp"
+#include "sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::engine {
 namespace {
 
-measure::Outcome like_serf(int nodes, const std::string& gossip, const std::string& publish,
+metrics::Outcome like_serf(int nodes, const std::string& gossip, const std::string& publish,
                            const std::string& faults = "") {
   Observer observer;
   return sim::run(testing::written(fmt::format("cluster = {{ nodes = {}, commit = 'alive' }}\n[gossip]\n"
@@ -35,7 +35,7 @@ std::string cut_off(int node, const std::string& span) {
 
 TEST(Memberlist, SendsAVersionAsOftenAsSerfDoes) {
   // The second version keeps the run going. 12 is 4 times the digits of 100.
-  const measure::Outcome outcome = like_serf(100, "exchange = '0s'", one_writer(2, "10s", "5s"));
+  const metrics::Outcome outcome = like_serf(100, "exchange = '0s'", one_writer(2, "10s", "5s"));
   EXPECT_EQ(outcome.versions[0].sent, 12U * 100);
 }
 
@@ -43,12 +43,12 @@ TEST(Memberlist, SendsAVersionAsOftenAsSerfDoes) {
 /// into a packet, and 32 of 8 bytes.
 TEST(Memberlist, APacketHoldsAsManyVersionsAsFit) {
   const auto most_at_once = [](int size) {
-    const measure::Outcome outcome =
+    const metrics::Outcome outcome =
         like_serf(2, fmt::format("exchange = '0s'\nsize = {}", size), one_writer(40, "0s", "30s"));
     std::ptrdiff_t most = 0;
-    for (const measure::VersionRecord& version : outcome.versions)
+    for (const metrics::VersionRecord& version : outcome.versions)
       most = std::max(
-          most, std::ranges::count(outcome.versions, version.committed, &measure::VersionRecord::committed));
+          most, std::ranges::count(outcome.versions, version.committed, &metrics::VersionRecord::committed));
     return most;
   };
   EXPECT_EQ(most_at_once(400), 3);
@@ -56,7 +56,7 @@ TEST(Memberlist, APacketHoldsAsManyVersionsAsFit) {
 }
 
 TEST(Memberlist, TheNewestVersionGoesFirst) {
-  const measure::Outcome outcome = like_serf(2, "exchange = '0s'\nsize = 1000", one_writer(3, "0s", "30s"));
+  const metrics::Outcome outcome = like_serf(2, "exchange = '0s'\nsize = 1000", one_writer(3, "0s", "30s"));
   EXPECT_LT(outcome.versions[2].committed, outcome.versions[1].committed);
   EXPECT_LT(outcome.versions[1].committed, outcome.versions[0].committed);
 }
@@ -64,16 +64,16 @@ TEST(Memberlist, TheNewestVersionGoesFirst) {
 TEST(Memberlist, OnlyExchangesCarryAVersionThatFitsInNoPacket) {
   const std::string publish = one_writer(1, "1s", "10m");
   EXPECT_EQ(like_serf(5, "size = 1400\nexchange = '0s'", publish).messages.sent, 0U);
-  const measure::VersionRecord version = like_serf(5, "size = 1400", publish).versions[0];
-  EXPECT_EQ(version.end, measure::End::committed);
+  const metrics::VersionRecord version = like_serf(5, "size = 1400", publish).versions[0];
+  EXPECT_EQ(version.end, metrics::End::committed);
   EXPECT_EQ(version.sent, 4U) << "once to each other node";
 }
 
 /// Without its retries, one of 16 exchanges would get through, and few versions would arrive in time.
 TEST(Memberlist, AnExchangeSendsLostSegmentsAgain) {
-  const measure::Outcome outcome = like_serf(2, "size = 1400", one_writer(100, "30s", "45s"),
+  const metrics::Outcome outcome = like_serf(2, "size = 1400", one_writer(100, "30s", "45s"),
                                              "[[fault]]\nname = 'loss'\nkind = 'drop'\nprobability = '50%'");
-  EXPECT_GT(measure::summarize(outcome).committed, 90U);
+  EXPECT_GT(metrics::summarize(outcome).committed, 90U);
 }
 
 TEST(Memberlist, AFaultCanAimAtGossipOrAtExchanges) {
@@ -102,8 +102,8 @@ TEST(Memberlist, GossipToDeadNodesEnds) {
 /// All versions are written while the node is cut off.
 TEST(Memberlist, ANodeThatWasCutOffGetsOnlyTheLast512Versions) {
   const auto learned_by_all = [](const std::string& gossip) {
-    const measure::Outcome outcome = like_serf(5, gossip, one_writer(1'000, "10ms", "3m"), cut_off(4, "60s"));
-    return std::ranges::count(outcome.versions, 5U, &measure::VersionRecord::learnings);
+    const metrics::Outcome outcome = like_serf(5, gossip, one_writer(1'000, "10ms", "3m"), cut_off(4, "60s"));
+    return std::ranges::count(outcome.versions, 5U, &metrics::VersionRecord::learnings);
   };
   EXPECT_EQ(learned_by_all(""), 512);
   EXPECT_EQ(learned_by_all("buffer = 1000"), 1'000);
@@ -112,7 +112,7 @@ TEST(Memberlist, ANodeThatWasCutOffGetsOnlyTheLast512Versions) {
 /// The node that was cut off keeps its versions in its queue, but the others have a later clock.
 TEST(Memberlist, NodesRefuseVersionsThatAreTooOld) {
   const auto lost = [](const std::string& buffer) {
-    return measure::summarize(like_serf(
+    return metrics::summarize(like_serf(
         5, "to_dead = '0s'\nprobe = '10ms'\nbuffer = " + buffer,
         "versions = 100\ninterval = '100ms'\ndeadline = '5m'\nentries = 1\nkeys = 10000", cut_off(4, "20s")));
   };
@@ -121,7 +121,7 @@ TEST(Memberlist, NodesRefuseVersionsThatAreTooOld) {
 }
 
 TEST(Memberlist, ANodeThatStartsAgainJoinsAtOnce) {
-  const measure::Outcome outcome =
+  const metrics::Outcome outcome =
       like_serf(5, "", one_writer(1, "1s", "30s") + "\n[[expect]]\nthat = 'recovery <= 1s'",
                 "[[fault]]\nname = 'crash'\nkind = 'kill'\nnodes = 4\nrestart_after = '10s'\nstate = 'wipe'");
   ASSERT_TRUE(outcome.recovery);
@@ -129,9 +129,9 @@ TEST(Memberlist, ANodeThatStartsAgainJoinsAtOnce) {
 }
 
 TEST(Memberlist, PingsCarryVersions) {
-  const measure::Outcome outcome =
+  const metrics::Outcome outcome =
       like_serf(10, "carrier = 'pings'\nexchange = '0s'", one_writer(5, "1s", "5s"));
-  EXPECT_EQ(measure::summarize(outcome).committed, 5U);
+  EXPECT_EQ(metrics::summarize(outcome).committed, 5U);
 }
 
 }  // namespace

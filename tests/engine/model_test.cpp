@@ -22,7 +22,7 @@ class Replay {
     for (NodeId node = 0; node < scenario.cluster.nodes; ++node) up_.insert(node);
     std::map<Tick, Instant> instants;
     for (const Change& change : world.changes()) instants[change.at].changes.push_back(change);
-    for (const measure::Event& message : world.sent()) {
+    for (const metrics::Event& message : world.sent()) {
       instants[message.at].sent.push_back(message);
       if (message.fate == kGoesOn) instants[message.at + message.duration].arrivals.push_back(message);
     }
@@ -30,10 +30,10 @@ class Replay {
       if (at <= world.now()) pass(at, instant);
   }
 
-  void expect(const measure::Outcome& outcome) const {
+  void expect(const metrics::Outcome& outcome) const {
     RC_ASSERT(outcome.messages.delivered == delivered_);
     RC_ASSERT(outcome.messages.failed == failed_);
-    for (const measure::VersionRecord& version : outcome.versions) {
+    for (const metrics::VersionRecord& version : outcome.versions) {
       const auto committed = committed_.find(version.version);
       RC_ASSERT(version.committed == (committed == committed_.end() ? kNever : committed->second));
       const auto learnings = learnings_.find(version.version);
@@ -44,16 +44,16 @@ class Replay {
  private:
   struct Instant {
     std::vector<Change> changes;
-    std::vector<measure::Event> arrivals;
-    std::vector<measure::Event> sent;
+    std::vector<metrics::Event> arrivals;
+    std::vector<metrics::Event> sent;
   };
 
   void pass(Tick at, const Instant& instant) {
     for (const Change& change : instant.changes) apply(change);
     commit(at);
-    for (const measure::Event& message : instant.arrivals) arrive(message);
+    for (const metrics::Event& message : instant.arrivals) arrive(message);
     commit(at);
-    for (const measure::Event& message : instant.sent) expect_sendable(message);
+    for (const metrics::Event& message : instant.sent) expect_sendable(message);
   }
 
   void apply(const Change& change) {
@@ -67,7 +67,7 @@ class Replay {
     for (auto& [version, holders] : holders_) holders.erase(change.node);
   }
 
-  void arrive(const measure::Event& message) {
+  void arrive(const metrics::Event& message) {
     if (!up_.contains(message.to)) {
       ++failed_;
       return;
@@ -91,7 +91,7 @@ class Replay {
     return !up_.empty();
   }
 
-  void expect_sendable(const measure::Event& message) {
+  void expect_sendable(const metrics::Event& message) {
     if (message.from == kInitiator) return;
     RC_ASSERT(up_.contains(message.from));
     RC_ASSERT(holders_[message.version].contains(message.from));
@@ -174,8 +174,8 @@ scenario::Scenario any_deadly_scenario() {
 RC_GTEST_PROP(Engine, AgreesWithAReplayOfWhatWasSent, ()) {
   const scenario::Scenario scenario = any_deadly_scenario();
   VirtualWorld world(scenario);
-  const measure::Outcome outcome = world.run();
-  const measure::Messages& messages = outcome.messages;
+  const metrics::Outcome outcome = world.run();
+  const metrics::Messages& messages = outcome.messages;
   RC_ASSERT(messages.sent == messages.delivered + messages.dropped + messages.failed + messages.in_flight);
   RC_ASSERT(messages.sent == world.sent().size());
   Replay(scenario, world).expect(outcome);

@@ -1,4 +1,4 @@
-#include "engine/network.hpp"
+#include "gossip/engine/network.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "engine/nodes.hpp"
+#include "gossip/engine/nodes.hpp"
 
 #include <gtest/gtest.h>
 

@@ -22,13 +22,13 @@ TEST(Outside, AVersionSpreadsAsAnyOther) {
   VirtualWorld world(kThree, true);
   world.pass(500 * kMillisecond);
   EXPECT_TRUE(world.tell(1, 777));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.versions.size(), 3U) << "the client's version is not judged";
   ASSERT_EQ(outcome.foreign.size(), 1U);
-  const measure::VersionRecord& version = outcome.foreign[0];
+  const metrics::VersionRecord& version = outcome.foreign[0];
   EXPECT_EQ(version.version, 777);
   EXPECT_EQ(version.published, 500 * kMillisecond);
-  EXPECT_EQ(version.end, measure::End::committed);
+  EXPECT_EQ(version.end, metrics::End::committed);
   EXPECT_EQ(version.latency(), 11 * kMillisecond);
   EXPECT_EQ(version.sent, 3U * 2 * 3);
 }
@@ -61,7 +61,7 @@ TEST(Outside, OneOfAPublishedVersionIsARequestLikeAnyOther) {
   VirtualWorld world(kThree, true);
   world.pass(kSecond);
   EXPECT_TRUE(world.tell(0, 1)) << "the initiator's message is still on its way";
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.versions.size(), 3U);
   EXPECT_EQ(outcome.meddled, 1U);
   EXPECT_TRUE(outcome.versions[0].in_doubt()) << "it may owe its commit to the outsider";
@@ -72,7 +72,7 @@ TEST(Outside, WhatANodeHoldsAlreadyChangesNothing) {
   VirtualWorld world(kThree, true);
   world.pass(1500 * kMillisecond);
   EXPECT_FALSE(world.tell(0, 1));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.meddled, 0U);
   EXPECT_FALSE(outcome.versions[0].in_doubt());
 }
@@ -80,7 +80,7 @@ TEST(Outside, WhatANodeHoldsAlreadyChangesNothing) {
 TEST(Outside, RequestsAreCountedApartFromMessages) {
   VirtualWorld world(kThree, true);
   world.engine().count_external_request();
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.messages.foreign, 1U);
   EXPECT_EQ(outcome.messages.sent, 3U * (3 + 3 * 2 * 3));
 }
@@ -89,7 +89,7 @@ TEST(Outside, TheRunDoesNotWaitForTheirVersions) {
   VirtualWorld world(kThree, true);
   world.pass(3015 * kMillisecond);
   world.tell(0, 777);
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.duration, 3022 * kMillisecond)
       << "when the rounds of the last published version are over";
 }

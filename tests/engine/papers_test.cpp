@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "models/sim/simulation.hpp"
+#include "sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::engine {
@@ -30,7 +30,7 @@ Figures means_of(const std::string& gossip, NodeId nodes, const std::string& dea
   Figures sum = {};
   Observer observer;
   for (int run = 0; run < runs; ++run, ++scenario.seed) {
-    const measure::VersionRecord version = sim::run(scenario, observer).versions.front();
+    const metrics::VersionRecord version = sim::run(scenario, observer).versions.front();
     sum.residue += 1 - static_cast<double>(version.learnings) / nodes;
     sum.traffic += static_cast<double>(version.sent - 1) / nodes;  // without the publish
     sum.t_last += static_cast<double>((version.last_learned - version.published) / kSecond);

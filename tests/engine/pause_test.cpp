@@ -23,7 +23,7 @@ std::string second(const std::string& kind, const std::string& more) {
 
 TEST(PauseInARun, RoundsThatAreDueWaitForItsEnd) {
   VirtualWorld world(pause("1005ms", "20ms"));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_THAT(sent_by_node_0(world), ElementsAre(25'000, 25'000));
   EXPECT_EQ(outcome.messages.sent, 3U + 3 * 2 * 3);
   EXPECT_EQ(outcome.messages.delivered, outcome.messages.sent);
@@ -38,7 +38,7 @@ TEST(PauseInARun, RoundsThatAreNotDueAreNotTouched) {
 
 TEST(PauseInARun, WhatArrivesWaitsForItsEnd) {
   VirtualWorld world(pause("1s", "100ms"));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.versions[0].latency(), 100 * kMillisecond);
   EXPECT_THAT(sent_by_node_0(world), ElementsAre(110'000, 120'000));
   EXPECT_EQ(outcome.messages.delivered, outcome.messages.sent);
@@ -59,10 +59,10 @@ TEST(PauseInARun, BeginsAndEndsBeforeTheArrivalsAndRoundsOfAnInstant) {
 
 TEST(PauseInARun, WhatWaitsToTheEndIsInFlight) {
   VirtualWorld world(pause("1s", "1h"));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.messages.sent, 3U + 2 * 2 * 3);
   EXPECT_EQ(outcome.messages.in_flight, 1U + 2 * 2);
-  EXPECT_EQ(outcome.versions[0].end, measure::End::lost);
+  EXPECT_EQ(outcome.versions[0].end, metrics::End::lost);
   EXPECT_EQ(outcome.duration, 11 * kSecond) << "it could have gone on up to the deadline";
 }
 
@@ -74,12 +74,12 @@ TEST(PauseInARun, TwoThatOverlapLastFromTheFirstToTheLast) {
 
 TEST(PauseInARun, WhoIsPausedIsUp) {
   VirtualWorld world("cluster.commit = \"alive\"" + pause("500ms", "20s"));
-  EXPECT_EQ(world.run().versions[0].end, measure::End::lost);
+  EXPECT_EQ(world.run().versions[0].end, metrics::End::lost);
 }
 
 TEST(PauseInARun, ADeathMeanwhileTakesWhatWaits) {
   VirtualWorld world(pause("1005ms", "20ms", second("kill", "at = \"1013ms\"")));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_THAT(sent_by_node_0(world), IsEmpty());
   EXPECT_EQ(outcome.messages.sent, 3U + 2 * 2 * 3);
   EXPECT_EQ(outcome.messages.failed, 2U + 2) << "two that waited, and two that came later";
@@ -89,7 +89,7 @@ TEST(PauseInARun, ADeathMeanwhileTakesWhatWaits) {
 TEST(PauseInARun, StaysOnANodeThatRestartsMeanwhile) {
   VirtualWorld world(
       pause("1005ms", "20ms", second("kill", "at = \"1013ms\"\nrestart_after = \"5ms\"\nstate = \"keep\"")));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_THAT(sent_by_node_0(world), IsEmpty());
   EXPECT_EQ(outcome.messages.failed, 2U);
   EXPECT_EQ(outcome.messages.delivered, outcome.messages.sent - 2) << "what came after the restart waited";
@@ -102,7 +102,7 @@ TEST(PauseInARun, OfEveryoneHoldsBackEverything) {
   std::string toml = pause("1005ms", "30ms");
   toml.replace(toml.find("nodes = 0\n"), 9, "nodes = \"*\"");
   VirtualWorld world(toml);
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_THAT(sent_by_node_0(world), ElementsAre(35'000, 35'000));
   EXPECT_EQ(outcome.messages.delivered, 3U + 3 * 2 * 3);
 }

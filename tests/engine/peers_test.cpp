@@ -1,4 +1,4 @@
-#include "engine/peers.hpp"
+#include "gossip/engine/peers.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

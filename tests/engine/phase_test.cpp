@@ -36,22 +36,22 @@ TEST(Phases, AreCountedOnlyIfAnExpectationNamesThem) {
 // rounds fall on the edges of phases.
 TEST(Phases, HaveTheMessagesSentWhileTheyAreOpen) {
   VirtualWorld world(named({"wifi", "jam"}));
-  const measure::Outcome outcome = world.run();
-  const std::vector<measure::Event> sent = world.sent();
+  const metrics::Outcome outcome = world.run();
+  const std::vector<metrics::Event> sent = world.sent();
   const auto count = [&](auto counts) {
-    return static_cast<std::uint64_t>(std::count_if(sent.begin(), sent.end(), [&](const measure::Event& m) {
+    return static_cast<std::uint64_t>(std::count_if(sent.begin(), sent.end(), [&](const metrics::Event& m) {
       return m.at >= kOpens && m.at < kCloses && counts(m);
     }));
   };
-  const measure::PhaseMessages& wifi = outcome.phases.at(0);
+  const metrics::PhaseMessages& wifi = outcome.phases.at(0);
   EXPECT_EQ(wifi.name, "wifi");
-  EXPECT_EQ(wifi.sent, count([](const measure::Event&) { return true; }));
-  EXPECT_EQ(wifi.dropped, count([](const measure::Event& m) { return m.fate != kGoesOn; }));
-  EXPECT_EQ(wifi.delayed, count([](const measure::Event& m) { return m.fate == kGoesOn && m.to <= 4; }));
+  EXPECT_EQ(wifi.sent, count([](const metrics::Event&) { return true; }));
+  EXPECT_EQ(wifi.dropped, count([](const metrics::Event& m) { return m.fate != kGoesOn; }));
+  EXPECT_EQ(wifi.delayed, count([](const metrics::Event& m) { return m.fate == kGoesOn && m.to <= 4; }));
   EXPECT_GT(wifi.dropped, 0U);
   EXPECT_GT(wifi.delayed, 0U);
   EXPECT_LT(wifi.sent, outcome.messages.sent);
-  const measure::PhaseMessages& jam = outcome.phases.at(1);
+  const metrics::PhaseMessages& jam = outcome.phases.at(1);
   EXPECT_EQ(jam.sent, outcome.messages.sent) << "it is open from start to end";
   EXPECT_EQ(jam.dropped, outcome.messages.dropped);
   EXPECT_EQ(jam.delayed, outcome.messages.delayed);

@@ -1,4 +1,4 @@
-#include "engine/queue.hpp"
+#include "gossip/engine/queue.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "models/theory/push_law.hpp"
+#include "sim/theory/push_law.hpp"
 #include "tests/engine/virtual_world.hpp"
 #include "tests/support/exact_binomial.hpp"
 
@@ -46,7 +46,7 @@ probability = {}
 std::uint64_t commits(const Setting& setting) {
   std::uint64_t committed = 0;
   for (int seed = 1; seed <= kSeeds; ++seed)
-    committed += measure::summarize(VirtualWorld(scenario_of(setting, seed)).run()).committed;
+    committed += metrics::summarize(VirtualWorld(scenario_of(setting, seed)).run()).committed;
   return committed;
 }
 

@@ -14,7 +14,7 @@ std::string cluster(const std::string& more) {
          more;
 }
 
-std::optional<measure::Recovery> recovery_of(const std::string& toml) {
+std::optional<metrics::Recovery> recovery_of(const std::string& toml) {
   return VirtualWorld(toml).run().recovery;
 }
 
@@ -61,8 +61,8 @@ TEST(EngineRecovery, ToMeasureItChangesNothingElse) {
   const std::string toml = cluster(std::string(kSevered));
   scenario::Scenario without = testing::written(toml);
   without.expectations.clear();
-  const measure::Outcome plain = VirtualWorld(without).run();
-  const measure::Outcome asked = VirtualWorld(toml).run();
+  const metrics::Outcome plain = VirtualWorld(without).run();
+  const metrics::Outcome asked = VirtualWorld(toml).run();
   EXPECT_EQ(plain.recovery.has_value(), false);
   EXPECT_EQ(plain.learned_digest, asked.learned_digest);
   EXPECT_EQ(plain.messages.sent, asked.messages.sent);

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "models/sim/simulation.hpp"
+#include "sim/simulation.hpp"
 #include "tests/engine/virtual_world.hpp"
 
 namespace hearsay::engine {
@@ -22,17 +22,17 @@ constexpr const char* kForgetfulNode = R"(
   [[fault]]
 )";
 
-measure::Outcome run_with_repair(const std::string& fault) {
+metrics::Outcome run_with_repair(const std::string& fault) {
   Observer observer;
   return sim::run(testing::written(kForgetfulNode + fault), observer);
 }
 
 TEST(Repair, ChangesOnlyWhatNodesHoldInTheEnd) {
   const std::string fault = "kind = 'delay'\ndelay = '1ms'";
-  const measure::Outcome without = VirtualWorld(kForgetfulNode + fault).run();
-  const measure::Outcome with = run_with_repair(fault);
-  EXPECT_EQ(measure::summarize(without).coverage, 0.875);
-  EXPECT_EQ(measure::summarize(with).coverage, 1);
+  const metrics::Outcome without = VirtualWorld(kForgetfulNode + fault).run();
+  const metrics::Outcome with = run_with_repair(fault);
+  EXPECT_EQ(metrics::summarize(without).coverage, 0.875);
+  EXPECT_EQ(metrics::summarize(with).coverage, 1);
   EXPECT_TRUE(with.restarted.named.empty());
   EXPECT_EQ(with.duration, without.duration);
   EXPECT_EQ(with.messages.sent, without.messages.sent);
@@ -42,7 +42,7 @@ TEST(Repair, ChangesOnlyWhatNodesHoldInTheEnd) {
 
 TEST(Repair, WaitsOnlyIfTheFaultsEnd) {
   const auto coverage = [](const std::string& fault) {
-    return measure::summarize(run_with_repair(fault)).coverage;
+    return metrics::summarize(run_with_repair(fault)).coverage;
   };
   EXPECT_EQ(coverage("kind = 'partition'\nbetween = [1, '*']\nat = '2005ms'\nfor = '10s'"), 1);
   EXPECT_EQ(coverage("kind = 'partition'\nbetween = [1, '*']\nat = '2005ms'"), 0.875);

@@ -5,14 +5,14 @@
 #include <string>
 #include <vector>
 
-#include "models/sim/simulation.hpp"
+#include "sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::engine {
 namespace {
 
 /// The messages that the initiator sends.
-class Sent final : public Observer, private measure::EventSink {
+class Sent final : public Observer, private metrics::EventSink {
  public:
   explicit Sent(const std::string& more, const std::string& latency = "100ms")
       : scenario_(testing::written("cluster.nodes = 30\npublish.versions = 1\npublish.deadline = \"10s\"\n"
@@ -23,12 +23,12 @@ class Sent final : public Observer, private measure::EventSink {
   /// The time of each message, in seconds.
   const std::vector<double>& at() const { return at_; }
   const std::vector<NodeId>& to() const { return to_; }
-  const measure::VersionRecord& version() const { return outcome_.versions.at(0); }
+  const metrics::VersionRecord& version() const { return outcome_.versions.at(0); }
 
  private:
-  measure::EventSink* events() override { return this; }
-  void happened(const measure::Event& event) override {
-    if (event.kind != measure::Event::Kind::send || event.from != kInitiator || event.copy != 0) return;
+  metrics::EventSink* events() override { return this; }
+  void happened(const metrics::Event& event) override {
+    if (event.kind != metrics::Event::Kind::send || event.from != kInitiator || event.copy != 0) return;
     at_.push_back(static_cast<double>(event.at) / kSecond);
     to_.push_back(event.to);
   }
@@ -37,7 +37,7 @@ class Sent final : public Observer, private measure::EventSink {
   std::vector<double> at_;
   std::vector<NodeId> to_;
   scenario::Scenario scenario_;
-  measure::Outcome outcome_;
+  metrics::Outcome outcome_;
 };
 
 using Times = std::vector<double>;
@@ -50,7 +50,7 @@ TEST(Retry, ThereIsOneTryWhereItIsAnswered) {
 TEST(Retry, ComesAfterAnIntervalWithOtherTargets) {
   const Sent sent("fault = [{ name = \"a\", kind = \"drop\", probability = 1, for = \"3500ms\" }]");
   EXPECT_EQ(sent.at(), (Times{1, 1, 1, 2, 2, 2, 3, 3, 3, 4, 4, 4}));
-  EXPECT_EQ(sent.version().end, measure::End::committed);
+  EXPECT_EQ(sent.version().end, metrics::End::committed);
   EXPECT_NE(std::vector(sent.to().begin(), sent.to().begin() + 3),
             std::vector(sent.to().begin() + 3, sent.to().begin() + 6));
 }
@@ -80,7 +80,7 @@ TEST(Retry, FollowsWhenAllNodesThatWereToldAreDown) {
   const Sent sent(
       R"(fault = [{ name = "a", kind = "kill", nodes = "*", at = "1050ms", restart_after = "1500ms" }])");
   EXPECT_EQ(sent.at(), (Times{1, 1, 1, 2, 2, 2, 3, 3, 3}));
-  EXPECT_EQ(sent.version().end, measure::End::committed);
+  EXPECT_EQ(sent.version().end, metrics::End::committed);
 }
 
 TEST(Retry, WaitsForTheLastFailure) {

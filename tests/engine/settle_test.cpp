@@ -10,7 +10,7 @@
 namespace hearsay::engine {
 namespace {
 
-using measure::End;
+using metrics::End;
 
 /// Three nodes that all send to all, with a latency of 1 ms. The last messages with a version of 1 s arrive
 /// at 1022 ms.
@@ -28,15 +28,15 @@ std::string crash(const std::string& at, const std::string& nodes = "2") {
 }
 
 TEST(Settle, ACommittedVersionWhenNothingOfItIsToCome) {
-  const measure::Outcome outcome = VirtualWorld(three("publish.versions = 3\n")).run();
+  const metrics::Outcome outcome = VirtualWorld(three("publish.versions = 3\n")).run();
   EXPECT_EQ(outcome.duration, 3022 * kMillisecond);
 }
 
 TEST(Settle, WhatNeverEnteredIsLostAtOnce) {
-  const measure::Outcome outcome =
+  const metrics::Outcome outcome =
       VirtualWorld(three("publish.versions = 2\npublish.retry = false\n") + cut("\"*\"")).run();
   EXPECT_EQ(outcome.duration, 2 * kSecond);
-  for (const measure::VersionRecord& version : outcome.versions) {
+  for (const metrics::VersionRecord& version : outcome.versions) {
     EXPECT_EQ(version.end, End::lost);
     EXPECT_TRUE(version.never_entered());
     EXPECT_EQ(version.taken.at(0).messages, 3U);
@@ -44,7 +44,7 @@ TEST(Settle, WhatNeverEnteredIsLostAtOnce) {
 }
 
 TEST(Settle, WhatCannotCommitAnyMoreIsLostAtOnce) {
-  const measure::Outcome outcome = VirtualWorld(three("publish.versions = 1\n") + cut("2")).run();
+  const metrics::Outcome outcome = VirtualWorld(three("publish.versions = 1\n") + cut("2")).run();
   EXPECT_EQ(outcome.duration, 1022 * kMillisecond);
   EXPECT_EQ(outcome.versions[0].end, End::lost);
   EXPECT_EQ(outcome.versions[0].holding, 2U);
@@ -52,7 +52,7 @@ TEST(Settle, WhatCannotCommitAnyMoreIsLostAtOnce) {
 }
 
 TEST(Settle, WithoutRoundsAtTheLastArrivalOfThePublish) {
-  const measure::Outcome outcome =
+  const metrics::Outcome outcome =
       VirtualWorld("cluster.nodes = 3\ngossip.rounds = 0\npublish = { versions = 1, fanout = 2 }").run();
   EXPECT_EQ(outcome.duration, 1001 * kMillisecond);
   EXPECT_EQ(outcome.messages.sent, 2U);
@@ -73,7 +73,7 @@ TEST(Settle, AtTheDeadlineStillCountsAndAfterItNoMore) {
 }
 
 TEST(Settle, TheRunEndsWithTheLastDeadlineWhateverIsInFlight) {
-  const measure::Outcome outcome =
+  const metrics::Outcome outcome =
       VirtualWorld(
           "cluster.nodes = 3\nnetwork.latency = \"1m\"\npublish = { versions = 2, deadline = \"2s\" }")
           .run();
@@ -84,7 +84,7 @@ TEST(Settle, TheRunEndsWithTheLastDeadlineWhateverIsInFlight) {
 }
 
 TEST(Settle, PastItsDeadlineAVersionMayStillBeOnItsWay) {
-  const measure::Outcome outcome = VirtualWorld(
+  const metrics::Outcome outcome = VirtualWorld(
                                        "cluster.nodes = 3\nnetwork.latency = \"3s\"\ngossip.rounds = 0\n"
                                        "publish = { versions = 3, fanout = 3, deadline = \"2s\" }")
                                        .run();
@@ -95,7 +95,7 @@ TEST(Settle, PastItsDeadlineAVersionMayStillBeOnItsWay) {
 
 TEST(Settle, OfTheLivingADeathMayYetCommit) {
   const std::string toml = three("cluster.commit = \"alive\"\npublish.versions = 1\n") + cut("2");
-  const measure::Outcome outcome = VirtualWorld(toml + crash("2s")).run();
+  const metrics::Outcome outcome = VirtualWorld(toml + crash("2s")).run();
   EXPECT_EQ(outcome.versions[0].end, End::committed);
   EXPECT_EQ(outcome.versions[0].latency(), kSecond);
   EXPECT_EQ(outcome.versions[0].required, 2U);
@@ -108,7 +108,7 @@ TEST(Settle, OfTheLivingWithoutADeathToComeItIsLostAtOnce) {
 }
 
 TEST(Settle, OfAllADeathCommitsNothing) {
-  const measure::Outcome outcome =
+  const metrics::Outcome outcome =
       VirtualWorld(three("publish.versions = 1\n") + cut("2") + crash("1010ms")).run();
   EXPECT_EQ(outcome.versions[0].end, End::lost);
   EXPECT_EQ(outcome.versions[0].required, 3U);
@@ -117,11 +117,11 @@ TEST(Settle, OfAllADeathCommitsNothing) {
 TEST(Settle, ADeathAtTheDeadlineStillCommitsAndOneAfterItNoMore) {
   const std::string toml =
       three("cluster.commit = \"alive\"\npublish.versions = 2\npublish.deadline = \"2s\"\n") + cut("2");
-  const measure::Outcome at = VirtualWorld(toml + crash("3s")).run();
+  const metrics::Outcome at = VirtualWorld(toml + crash("3s")).run();
   EXPECT_EQ(at.versions[0].end, End::committed);
   EXPECT_EQ(at.versions[0].latency(), 2 * kSecond);
   EXPECT_EQ(at.versions[1].latency(), kSecond);
-  const measure::Outcome after = VirtualWorld(toml + crash("3000001us")).run();
+  const metrics::Outcome after = VirtualWorld(toml + crash("3000001us")).run();
   EXPECT_EQ(after.versions[0].end, End::lost);
   EXPECT_EQ(after.versions[1].end, End::committed);
 }
@@ -129,7 +129,7 @@ TEST(Settle, ADeathAtTheDeadlineStillCommitsAndOneAfterItNoMore) {
 TEST(Settle, PastItsDeadlineNoDeathToComeIsWaitedFor) {
   const std::string toml =
       three("cluster.commit = \"alive\"\npublish.versions = 2\npublish.deadline = \"2s\"\n") + cut("2");
-  const measure::Outcome outcome = VirtualWorld(toml + crash("3500ms", "0")).run();
+  const metrics::Outcome outcome = VirtualWorld(toml + crash("3500ms", "0")).run();
   EXPECT_EQ(outcome.versions[0].required, 3U);
   EXPECT_EQ(outcome.versions[0].holding, 2U);
 }
@@ -144,7 +144,7 @@ TEST(Settle, WithTheLastAnswerAlsoIfNobodyHearsIt) {
 }
 
 TEST(Settle, TheRunDoesNotWaitForWindows) {
-  const measure::Outcome outcome = VirtualWorld(three("publish.versions = 1\n") + crash("20s")).run();
+  const metrics::Outcome outcome = VirtualWorld(three("publish.versions = 1\n") + crash("20s")).run();
   EXPECT_EQ(outcome.duration, 1022 * kMillisecond);
   EXPECT_FALSE(outcome.faults[0].opened);
 }
@@ -152,7 +152,7 @@ TEST(Settle, TheRunDoesNotWaitForWindows) {
 TEST(Settle, AnInterruptionLeavesOpenWhatMayStillCommit) {
   VirtualWorld world(three("publish.versions = 3\npublish.deadline = \"2s\"\n"));
   world.pass(3 * kSecond);
-  const measure::Outcome outcome = world.interrupt();
+  const metrics::Outcome outcome = world.interrupt();
   EXPECT_TRUE(outcome.interrupted);
   EXPECT_EQ(outcome.duration, 3 * kSecond);
   ASSERT_EQ(outcome.versions.size(), 3U);

@@ -22,7 +22,7 @@ std::string skew(const std::string& factor, const std::string& more = "") {
 /// When node 0 sent its batches, in microseconds after it learned the version.
 std::vector<Tick> rounds_of_node_0(const std::string& faults) {
   VirtualWorld world(kThreeNodes + faults);
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.messages.delivered + outcome.messages.failed, outcome.messages.sent);
   std::vector<Tick> rounds = sent_by_node_0(world);
   for (Tick& round : rounds) round -= kMillisecond;
@@ -76,7 +76,7 @@ publish = { versions = 3, interval = "7ms", fanout = 2, deadline = "10s" }
 )" + skew("2", "at = \"19ms\""));
   world.run();
   std::vector<std::pair<Version, Tick>> rounds;
-  for (const measure::Event& message : world.sent())
+  for (const metrics::Event& message : world.sent())
     if (message.from == 0 && message.to == 0) rounds.emplace_back(message.version, message.at / 500);
   EXPECT_THAT(rounds, UnorderedElementsAre(std::pair(1, 36), std::pair(1, 47), std::pair(1, 57),
                                            std::pair(2, 44), std::pair(2, 54), std::pair(2, 64),

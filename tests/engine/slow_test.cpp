@@ -22,7 +22,7 @@ std::string beside(const std::string& kind, const std::string& more) {
 
 TEST(LateInARun, ANodeLearnsOnceItHasHandledWhatItWasTold) {
   VirtualWorld world(slow("5ms"));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.versions[0].latency(), 6 * kMillisecond);
   EXPECT_THAT(sent_by_node_0(world), ElementsAre(16'000, 26'000));
   EXPECT_EQ(outcome.messages.delivered, outcome.messages.sent);
@@ -30,14 +30,14 @@ TEST(LateInARun, ANodeLearnsOnceItHasHandledWhatItWasTold) {
 
 TEST(LateInARun, OneMessageIsHandledAfterTheOther) {
   VirtualWorld world(slow("5ms", "at = \"1010ms\""));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_THAT(sent_by_node_0(world), ElementsAre(11'000, 21'000));
   EXPECT_EQ(outcome.duration, (1012 + 6 * 5) * kMillisecond) << "three come at 1012 ms, three at 1022 ms";
 }
 
 TEST(LateInARun, OnceItIsOverAllThatWaitsIsHandledAtOnce) {
   VirtualWorld world(slow("1h", "at = \"1010ms\"\nfor = \"40ms\""));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.duration, 1050 * kMillisecond);
   EXPECT_EQ(outcome.messages.delivered, outcome.messages.sent);
 }
@@ -61,15 +61,15 @@ TEST(LateInARun, APauseStopsWhatItHasBegun) {
 
 TEST(LateInARun, ADeathTakesWhatItHasBegunAndWhatWaits) {
   VirtualWorld world(slow("1h", "at = \"1010ms\"") + beside("kill", "at = \"1023ms\""));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.messages.failed, 6U);
   EXPECT_EQ(outcome.messages.delivered, outcome.messages.sent - 6);
 }
 
 TEST(LateInARun, WhoIsTooSlowHasItInFlightAtTheEnd) {
-  const measure::Outcome outcome = VirtualWorld(slow("1h")).run();
+  const metrics::Outcome outcome = VirtualWorld(slow("1h")).run();
   EXPECT_EQ(outcome.messages.in_flight, 1U + 2 * 2);
-  EXPECT_EQ(outcome.versions[0].end, measure::End::lost);
+  EXPECT_EQ(outcome.versions[0].end, metrics::End::lost);
 }
 
 }  // namespace

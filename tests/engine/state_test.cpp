@@ -17,7 +17,7 @@ namespace {
 using Values = std::map<std::string, std::string>;
 
 Values served_by(VirtualWorld& world, NodeId node) {
-  const measure::Ledger& ledger = world.engine().ledger();
+  const metrics::Ledger& ledger = world.engine().ledger();
   return ledger.state().values(node, ledger.holding());
 }
 
@@ -41,19 +41,19 @@ until = ")" +
 // Node 2 misses version 2, which is sent at 3 and 4 s. Version 3 reaches it at 5 s and stands for both.
 TEST(State, AVersionIsCommittedOnceEachNodeHoldsItOrWhatOverwroteIt) {
   VirtualWorld world(cut_off("4500ms"));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   ASSERT_EQ(outcome.versions.size(), 3U);
   EXPECT_EQ(outcome.versions[1].committed, 5 * kSecond + kMillisecond);
   EXPECT_EQ(outcome.versions[1].overtaken, 1U);
-  EXPECT_EQ(measure::summarize(outcome).overtaken, 1U);
-  EXPECT_EQ(measure::summarize(outcome).committed, 3U);
+  EXPECT_EQ(metrics::summarize(outcome).overtaken, 1U);
+  EXPECT_EQ(metrics::summarize(outcome).committed, 3U);
 }
 
 // Until 5 s, node 2 serves version 1, from 2.001 s on, although it was overwritten at 2 s. Node 1 is never
 // more than 1 s behind. Old values were served for 0, 0, 1, 1 and 3 s.
 TEST(State, StalenessIsHowLongAnOverwrittenValueWasServed) {
   VirtualWorld world(cut_off("4500ms"));
-  const measure::Served served = world.run().served.value();
+  const metrics::Served served = world.run().served.value();
   EXPECT_EQ(served.staleness.max, 3 * kSecond);
   EXPECT_EQ(served.staleness.p50, kSecond);
   EXPECT_TRUE(served.apart.empty());
@@ -75,7 +75,7 @@ kind = "partition"
 between = [2, "*"]
 until = "1h"
 )");
-  const measure::Served served = world.run().served.value();
+  const metrics::Served served = world.run().served.value();
   EXPECT_EQ(served.staleness.max, kSecond);
   ASSERT_EQ(served.apart.size(), 1U);
   EXPECT_EQ(served.apart[0].behind, std::vector<NodeId>{2});
@@ -90,7 +90,7 @@ kind = "kill"
 nodes = 2
 at = "8s"
 state = ")" + state + "\"\n");
-    const measure::Served served = world.run().served.value();
+    const metrics::Served served = world.run().served.value();
     EXPECT_EQ(served.staleness.max, 8 * kSecond - 2 * kSecond - kMillisecond) << state;
     EXPECT_TRUE(served.apart.empty());
   }
@@ -119,15 +119,15 @@ TEST(State, AnInterruptedRunDoesNotForgetWhoServesOldValues) {
 
 TEST(State, NodesThatServeOldValuesAtTheEndAreNamed) {
   VirtualWorld world(cut_off("1h"));
-  const measure::Outcome outcome = world.run();
+  const metrics::Outcome outcome = world.run();
   ASSERT_EQ(outcome.served->apart.size(), 1U);
-  const measure::Apart& apart = outcome.served->apart[0];
+  const metrics::Apart& apart = outcome.served->apart[0];
   EXPECT_EQ(apart.key, "key1");
   EXPECT_EQ(apart.behind, std::vector<NodeId>{2});
   EXPECT_EQ(apart.since, 2 * kSecond);
   EXPECT_EQ(apart.newest, 3);
   EXPECT_EQ(outcome.served->staleness.max, kNever);
-  EXPECT_EQ(measure::summarize(outcome).lost, 2U);
+  EXPECT_EQ(metrics::summarize(outcome).lost, 2U);
 }
 
 // The clock of node 0 is ahead. So its first write wins against a later write of node 1, which did not know
@@ -182,8 +182,8 @@ nodes = 0
 at = "1500ms"
 restart_after = "1s"
 )");
-  const measure::Outcome outcome = world.run();
-  EXPECT_EQ(measure::summarize(outcome).never_entered, 1U);
+  const metrics::Outcome outcome = world.run();
+  EXPECT_EQ(metrics::summarize(outcome).never_entered, 1U);
   EXPECT_TRUE(outcome.versions[1].never_entered());
 }
 
@@ -246,7 +246,7 @@ class Historian {
 };
 
 /// The expected state: for each key, the last write of all versions that some node holds.
-Values fold(const measure::Ledger& ledger) {
+Values fold(const metrics::Ledger& ledger) {
   std::map<std::string, std::pair<Stamp, std::optional<std::string>>> last;
   for (Slot version = 0; version < ledger.opened(); ++version) {
     const auto& write = ledger.record(version).write;
@@ -268,7 +268,7 @@ TEST(State, AllNodesEndWithWhatAPlainFoldOverTheWritesGives) {
     VirtualWorld world(history);
     world.pass(30 * kSecond);
     const Values expected = fold(world.engine().ledger());
-    const measure::Outcome outcome = world.run();
+    const metrics::Outcome outcome = world.run();
     for (NodeId node = 0; node < outcome.nodes; ++node)
       EXPECT_EQ(served_by(world, node), expected) << "history " << number << ", node " << node << '\n'
                                                   << history;

@@ -2,13 +2,13 @@
 
 #include <string>
 
-#include "models/sim/simulation.hpp"
+#include "sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::engine {
 namespace {
 
-measure::Outcome run_swim(const std::string& publish) {
+metrics::Outcome run_swim(const std::string& publish) {
   Observer observer;
   return sim::run(
       testing::written("cluster.nodes = 1000\ngossip = { protocol = \"swim\", exchange = \"0s\" }\n"
@@ -23,8 +23,8 @@ TEST(Swim, SendsAVersionAsOftenAsMemberlistDoes) {
 }
 
 TEST(Swim, SendsVersionsTogether) {
-  const measure::Outcome outcome = run_swim("versions = 5, interval = \"0s\", fanout = 3");
-  for (const measure::VersionRecord& version : outcome.versions) EXPECT_EQ(version.sent, 3U + 16 * 1'000);
+  const metrics::Outcome outcome = run_swim("versions = 5, interval = \"0s\", fanout = 3");
+  for (const metrics::VersionRecord& version : outcome.versions) EXPECT_EQ(version.sent, 3U + 16 * 1'000);
   EXPECT_LT(outcome.messages.sent, 2U * 16 * 1'000);
 }
 

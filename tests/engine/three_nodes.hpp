@@ -25,7 +25,7 @@ inline std::string on_node_0(const std::string& kind, const std::string& more,
 /// When node 0 sent its batches, in microseconds after 1 s.
 inline std::vector<Tick> sent_by_node_0(const VirtualWorld& world) {
   std::vector<Tick> batches;
-  for (const measure::Event& message : world.sent())
+  for (const metrics::Event& message : world.sent())
     if (message.from == 0 && message.to == 0) batches.push_back(message.at - kSecond);
   return batches;
 }

@@ -31,7 +31,7 @@ void VirtualWorld::pass(Tick until) {
   now_ = until;
 }
 
-measure::Outcome VirtualWorld::run() {
+metrics::Outcome VirtualWorld::run() {
   while (!engine_.done() && take_next(engine_.end())) continue;
   return engine_.finish(false);
 }
@@ -43,18 +43,18 @@ bool VirtualWorld::tell(NodeId node, Version version) {
   return !engine_.reply().known;
 }
 
-std::vector<measure::Event> VirtualWorld::all(measure::Event::Kind kind) const {
-  std::vector<measure::Event> events;
+std::vector<metrics::Event> VirtualWorld::all(metrics::Event::Kind kind) const {
+  std::vector<metrics::Event> events;
   std::ranges::copy_if(events_, std::back_inserter(events),
-                       [kind](const measure::Event& event) { return event.kind == kind; });
+                       [kind](const metrics::Event& event) { return event.kind == kind; });
   return events;
 }
 
 std::vector<Change> VirtualWorld::changes() const {
   std::vector<Change> changes;
-  for (const measure::Event& event : events_)
-    if (event.kind == measure::Event::Kind::down || event.kind == measure::Event::Kind::up)
-      changes.push_back({event.at, event.to, event.kind == measure::Event::Kind::up});
+  for (const metrics::Event& event : events_)
+    if (event.kind == metrics::Event::Kind::down || event.kind == metrics::Event::Kind::up)
+      changes.push_back({event.at, event.to, event.kind == metrics::Event::Kind::up});
   return changes;
 }
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "engine/engine.hpp"
-#include "measure/event.hpp"
+#include "gossip/engine/engine.hpp"
+#include "metrics/event.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::engine {
@@ -29,7 +29,7 @@ struct Learned {
   bool commits;
 };
 
-class VirtualWorld final : private Observer, private measure::EventSink {
+class VirtualWorld final : private Observer, private metrics::EventSink {
  public:
   /// Messages take 1 ms unless the scenario says otherwise. `for_clients`: outside clients may come at any
   /// time, as they do in a world with sockets.
@@ -44,25 +44,25 @@ class VirtualWorld final : private Observer, private measure::EventSink {
   void pass(Tick until);
 
   /// Runs to the end, as a simulation does, and returns what was measured.
-  measure::Outcome run();
+  metrics::Outcome run();
 
   /// Ends the run here, as ^C does.
-  measure::Outcome interrupt() { return engine_.finish(true); }
+  metrics::Outcome interrupt() { return engine_.finish(true); }
 
   /// An outside client tells a node a version. Returns whether the node learned it.
   bool tell(NodeId node, Version version);
 
   /// All events of one kind, in the order in which they were told.
-  std::vector<measure::Event> all(measure::Event::Kind kind) const;
-  std::vector<measure::Event> sent() const { return all(measure::Event::Kind::send); }
+  std::vector<metrics::Event> all(metrics::Event::Kind kind) const;
+  std::vector<metrics::Event> sent() const { return all(metrics::Event::Kind::send); }
 
   const std::vector<Learned>& learnings() const { return learned_; }
   const std::vector<Version>& publishes() const { return published_; }
   std::vector<Change> changes() const;
 
  private:
-  measure::EventSink* events() override { return this; }
-  void happened(const measure::Event& event) override { events_.push_back(event); }
+  metrics::EventSink* events() override { return this; }
+  void happened(const metrics::Event& event) override { events_.push_back(event); }
   void reached(Tick) override {}
   void published(Version version) override { published_.push_back(version); }
   void learned(Version version, Tick at, NodeId holders, bool commits) override;
@@ -71,7 +71,7 @@ class VirtualWorld final : private Observer, private measure::EventSink {
 
   scenario::Scenario scenario_;
   Tick now_ = 0;
-  std::vector<measure::Event> events_;
+  std::vector<metrics::Event> events_;
   std::vector<Learned> learned_;
   std::vector<Version> published_;
   Engine engine_;  // last: it tells the others what happens

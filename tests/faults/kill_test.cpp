@@ -121,7 +121,7 @@ TEST_F(Kill, HitsEachNodeOnce) {
   layer.act(10, nodes_, false);
   layer.unsettled();
   layer.unsettled();
-  for (const measure::Evidence& evidence : layer.evidence(kHour))
+  for (const metrics::Evidence& evidence : layer.evidence(kHour))
     EXPECT_EQ(evidence.hit, evidence.eligible) << evidence.name;
 }
 
@@ -155,7 +155,7 @@ TEST_F(Kill, TellsWhenItActed) {
 TEST_F(Kill, TellsOfNoMoreThanAThousandInstantsButCountsThem) {
   Layer layer = layer_of(kill("3", "every = \"1ms\"\nrestart_after = \"0s\""));
   acts(layer, nodes_, 1'499 * kMillisecond);
-  const measure::Evidence evidence = layer.evidence(kHour)[0];
+  const metrics::Evidence evidence = layer.evidence(kHour)[0];
   EXPECT_EQ(evidence.instants, 1'500U);
   EXPECT_THAT(evidence.times, SizeIs(1'000));
   EXPECT_EQ(evidence.times.back(), 999 * kMillisecond);

@@ -84,8 +84,8 @@ TEST(Layer, AWindowHasOpenedWhenTheRunGotThere) {
 /// Which faults open (+) or close (-) at an instant, by their places.
 std::vector<std::string> window_changes(const Layer& layer, Tick at) {
   std::vector<std::string> changes;
-  layer.for_each_window_change(at, [&](const measure::Event& event) {
-    changes.push_back((event.kind == measure::Event::Kind::open ? "+" : "-") +
+  layer.for_each_window_change(at, [&](const metrics::Event& event) {
+    changes.push_back((event.kind == metrics::Event::Kind::open ? "+" : "-") +
                       std::to_string(event.fate - 1));
   });
   return changes;

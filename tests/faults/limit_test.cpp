@@ -70,7 +70,7 @@ TEST(Limit, ACutLinkIsOpenAgainWhenTheLimitIsUsedUp) {
 TEST(Limit, LeavesNoChanceToHoldTheHitsTo) {
   Layer layer = layer_of("[[fault]]\nname = \"x\"\nkind = \"drop\"\nprobability = 1\nlimit = 5\n");
   judged(layer, traffic());
-  const measure::Evidence evidence = layer.evidence(0)[0];
+  const metrics::Evidence evidence = layer.evidence(0)[0];
   EXPECT_EQ(evidence.hit, 5U);
   EXPECT_EQ(evidence.expected_hits, 5);
   EXPECT_EQ(evidence.chance, std::nullopt);

@@ -138,7 +138,7 @@ TEST(MarksStatistics, HitAtTheirProbabilities) {
       Layer layer = layer_of(chance_rule("it", kind, probability));
       for (Version version = 1; version <= 2500; ++version)
         judged(layer, traffic(0, {.fanout = 20, .version = version}));
-      const measure::Evidence evidence = layer.evidence(0)[0];
+      const metrics::Evidence evidence = layer.evidence(0)[0];
       ASSERT_GE(evidence.eligible, 1'000'000U);
       EXPECT_GT(two_sided_p_value(evidence.hit, evidence.eligible, probability), kFalseAlarm)
           << kind << " " << probability;

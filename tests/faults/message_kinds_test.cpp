@@ -119,7 +119,7 @@ TEST_P(MessageKind, WithoutStrengthIsOffAndChangesNothing) {
   if (law().off.empty()) GTEST_SKIP() << "this kind always has an effect";
   Layer layer = layer_with(law().off);
   EXPECT_EQ(sent(layer, 0), untouched(0));
-  const measure::Evidence evidence = layer.evidence(0)[0];
+  const metrics::Evidence evidence = layer.evidence(0)[0];
   EXPECT_TRUE(evidence.off);
   EXPECT_FALSE(evidence.shared);
   EXPECT_EQ(evidence.eligible, 0U);
@@ -129,7 +129,7 @@ TEST_P(MessageKind, WithoutStrengthIsOffAndChangesNothing) {
 TEST_P(MessageKind, AtFullStrengthDoesWhatItsNameSaysToEveryMessage) {
   Layer layer = layer_with(law().full);
   EXPECT_TRUE(law().effect(sent(layer, 0)));
-  const measure::Evidence evidence = layer.evidence(0)[0];
+  const metrics::Evidence evidence = layer.evidence(0)[0];
   EXPECT_FALSE(evidence.off);
   EXPECT_EQ(evidence.eligible, 40U);
   EXPECT_EQ(evidence.hit, law().hits);

@@ -107,7 +107,7 @@ TEST(ReorderStatistics, HitAtTheirProbability) {
       stream.send({.to = everyone(), .version = version});
       while (layer.holds().depart(gone)) continue;
     }
-    const measure::Evidence evidence = layer.evidence(0)[0];
+    const metrics::Evidence evidence = layer.evidence(0)[0];
     ASSERT_EQ(evidence.eligible, 1'000'000U);
     EXPECT_GT(testing::two_sided_p_value(evidence.hit, evidence.eligible, 0.2), testing::kFalseAlarm) << how;
   }

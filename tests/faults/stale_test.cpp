@@ -81,7 +81,7 @@ TEST(StaleStatistics, HitsAtItsProbabilityAndChoosesUniformly) {
     stream.send({.to = everyone(), .version = 4, .round = round});
     while (const Batch* replayed = layer.next_copies()) ++chosen.at(replayed->what());
   }
-  const measure::Evidence evidence = layer.evidence(0)[0];
+  const metrics::Evidence evidence = layer.evidence(0)[0];
   ASSERT_EQ(evidence.eligible, 1'000'000U);
   EXPECT_GT(testing::two_sided_p_value(evidence.hit, evidence.eligible, 0.3), kFalseAlarm);
   EXPECT_GT(testing::uniform_p_value(chosen), kFalseAlarm);

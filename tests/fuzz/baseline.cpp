@@ -1,7 +1,7 @@
 // Any text is a baseline, or gives an InputError that says something. A baseline that was read survives being
 // written and read again, as `check --update` does with the scenarios that it does not measure.
 
-#include "results/baseline/baseline.hpp"
+#include "store/baseline/baseline.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -4,9 +4,9 @@
 #include <cstdlib>
 #include <span>
 
-#include "programs/checks/detector_report.hpp"
-#include "programs/checks/signature.hpp"
-#include "programs/drafting/member_lines.hpp"
+#include "checks/detector_report.hpp"
+#include "checks/signature.hpp"
+#include "discovery/drafting/member_lines.hpp"
 #include "scenario/pattern.hpp"
 #include "tests/fuzz/lines.hpp"
 

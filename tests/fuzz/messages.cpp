@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
-#include "tests/programs/played.hpp"
+#include "tests/harness/played.hpp"
 
 namespace {
 
 using namespace hearsay;
-using namespace hearsay::programs;
+using namespace hearsay::harness;
 
 constexpr NodeId kNodes = 2;
 

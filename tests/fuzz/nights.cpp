@@ -7,8 +7,8 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "results/record/files.hpp"
-#include "results/report/tried.hpp"
+#include "report/tried.hpp"
+#include "store/record/files.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace record = hearsay::record;

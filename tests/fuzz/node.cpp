@@ -17,8 +17,8 @@
 #include <string_view>
 #include <vector>
 
-#include "models/live/loop.hpp"
-#include "models/live/node_server.hpp"
+#include "http_nodes/loop.hpp"
+#include "http_nodes/node_server.hpp"
 
 namespace {
 
@@ -33,12 +33,13 @@ void require_versions(const std::vector<wire::Range>& ranges) {
 }
 
 /// Answers a plain version. The version selects one of all kinds of answers.
-class Handler final : public live::NodeHandler {
+class Handler final : public http_nodes::NodeHandler {
  public:
   bool defer(NodeId, evhttp_request*) override { return false; }
   bool is_from_peer(NodeId, std::string_view) const override { return false; }
-  live::GossipResponse on_gossip(NodeId, const std::optional<wire::Body>& said, std::string_view) override {
-    using Kind = live::GossipResponse::Kind;
+  http_nodes::GossipResponse on_gossip(NodeId, const std::optional<wire::Body>& said,
+                                       std::string_view) override {
+    using Kind = http_nodes::GossipResponse::Kind;
     if (!said) return {Kind::invalid};
     for (const auto* ranges : {&said->tells, &said->holds, &said->wants}) require_versions(*ranges);
     for (const Write& write : said->writes) require(write.stamp.name >= 1 && !write.entries.empty());
@@ -80,9 +81,9 @@ class Node {
  private:
   static constexpr int kTurns = 64;
 
-  live::Loop loop_;
+  http_nodes::Loop loop_;
   Handler handler_;
-  live::NodeServer server_{0, 0, loop_, handler_};
+  http_nodes::NodeServer server_{0, 0, loop_, handler_};
 };
 
 /// A connection that closes with a reset, so that its port is free at once.

@@ -6,8 +6,8 @@
 #include <fstream>
 #include <string>
 
-#include "programs/host/folder.hpp"
-#include "programs/host/guard.hpp"
+#include "host/folder.hpp"
+#include "host/guard.hpp"
 #include "tests/host/written.hpp"
 
 namespace hearsay::host {

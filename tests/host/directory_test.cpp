@@ -1,4 +1,4 @@
-#include "programs/host/net/directory.hpp"
+#include "host/net/directory.hpp"
 
 #include <gtest/gtest.h>
 

@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "programs/host/disk.hpp"
-#include "programs/host/folder.hpp"
-#include "programs/host/guard.hpp"
+#include "host/disk.hpp"
+#include "host/folder.hpp"
+#include "host/guard.hpp"
 
 namespace hearsay::host {
 namespace {

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "programs/host/errors.hpp"
-#include "programs/host/folder.hpp"
-#include "programs/host/node.hpp"
+#include "host/errors.hpp"
+#include "host/folder.hpp"
+#include "host/node.hpp"
 #include "tests/host/machines.hpp"
 #include "tests/host/written.hpp"
 #include "tests/support/needs.hpp"

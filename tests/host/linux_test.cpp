@@ -9,7 +9,7 @@
 #include <random>
 #include <string>
 
-#include "programs/host/guard.hpp"
+#include "host/guard.hpp"
 #include "tests/host/machines.hpp"
 #include "tests/host/written.hpp"
 #include "tests/support/needs.hpp"

@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "programs/host/descriptor.hpp"
-#include "programs/host/folder.hpp"
+#include "host/descriptor.hpp"
+#include "host/folder.hpp"
 #include "tests/host/machines.hpp"
 #include "tests/host/written.hpp"
 

@@ -10,10 +10,10 @@
 #include <utility>
 #include <vector>
 
-#include "programs/host/folder.hpp"
-#include "programs/host/guard.hpp"
-#include "programs/host/net/stack.hpp"
-#include "programs/host/node.hpp"
+#include "host/folder.hpp"
+#include "host/guard.hpp"
+#include "host/net/stack.hpp"
+#include "host/node.hpp"
 #include "tests/host/written.hpp"
 
 namespace hearsay::host {

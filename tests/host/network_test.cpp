@@ -9,8 +9,8 @@
 #include <fstream>
 #include <string>
 
-#include "programs/host/descriptor.hpp"
-#include "programs/host/folder.hpp"
+#include "host/descriptor.hpp"
+#include "host/folder.hpp"
 #include "tests/host/machines.hpp"
 #include "tests/support/needs.hpp"
 

@@ -8,10 +8,10 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "programs/host/disk.hpp"
-#include "programs/host/folder.hpp"
-#include "programs/host/node_folder.hpp"
-#include "programs/host/own_files.hpp"
+#include "host/disk.hpp"
+#include "host/folder.hpp"
+#include "host/node_folder.hpp"
+#include "host/own_files.hpp"
 
 namespace hearsay::host {
 namespace {

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "programs/host/folder.hpp"
-#include "programs/host/guard.hpp"
-#include "programs/host/node.hpp"
+#include "host/folder.hpp"
+#include "host/guard.hpp"
+#include "host/node.hpp"
 #include "tests/host/written.hpp"
 #include "tests/support/needs.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "programs/host/errors.hpp"
+#include "host/errors.hpp"
 #include "tests/host/written.hpp"
 #include "tests/support/needs.hpp"
 

@@ -6,9 +6,9 @@
 #include <csignal>
 #include <filesystem>
 
-#include "programs/host/folder.hpp"
-#include "programs/host/guard.hpp"
-#include "programs/host/node.hpp"
+#include "host/folder.hpp"
+#include "host/guard.hpp"
+#include "host/node.hpp"
 
 namespace hearsay::host {
 

@@ -16,10 +16,18 @@ struct Library {
 
 // The benchmark measures libevent and libcurl alone, as an upper bound for the live world.
 const std::vector<Library> kLibraries = {
-    {"event", {"live", "bench"}}, {"evhttp", {"live", "bench"}}, {"curl/", {"live", "bench"}},
-    {"re2/", {"scenario"}},       {"http_parser", {"programs"}}, {"toml++/", {"scenario"}},
-    {"boost/", {"verdict"}},      {"sqlite3", {"store"}},        {"pugixml", {"report"}},
-    {"jq.h", {"scenario"}},       {"libfyaml", {"scenario"}},    {"archive", {"images"}},
+    {"event", {"http_nodes", "bench"}},
+    {"evhttp", {"http_nodes", "bench"}},
+    {"curl/", {"http_nodes", "bench"}},
+    {"re2/", {"scenario"}},
+    {"http_parser", {"harness"}},
+    {"toml++/", {"scenario"}},
+    {"boost/", {"verdict"}},
+    {"sqlite3", {"store"}},
+    {"pugixml", {"report"}},
+    {"jq.h", {"scenario"}},
+    {"libfyaml", {"scenario"}},
+    {"archive", {"images"}},
     {"openssl/", {"images"}},
 };
 
@@ -71,7 +79,7 @@ class Inspection {
       else
         hold_to_owners(source, include);
     }
-    if (room == "questions") hold_to_silence(source);
+    if (room == "triage" || room == "compare" || room == "search") hold_to_silence(source);
   }
 
   std::vector<std::string> found() const { return found_; }
@@ -108,12 +116,12 @@ class Inspection {
     static const std::regex prints(
         R"(^(cstdio|stdio\.h|iostream|unistd\.h|fmt/(os|ostream|printf|color)\.h)$)");
     static const std::regex starts(
-        R"(^(models/(sim|live)/.*|programs/(?!checks/|history/|workload/|purpose\.hpp).*|runner/(local|worlds|interrupt)\.hpp)$)");
+        R"(^((sim|http_nodes|host|discovery)/.*|harness/(?!purpose\.hpp).*|runner/(local|worlds|interrupt)\.hpp)$)");
     static const std::regex call(R"(\b(v?print|f?printf|f?puts|perror)\(|std::(cout|cerr|clog)\b)");
     for (const Include& include : includes_of(source))
       if (std::regex_match(include.path, prints) || std::regex_match(include.path, starts))
-        report(source, include, "questions may not include");
-    if (std::regex_search(source.text, call)) found_.push_back(source.path + ": questions may not print");
+        report(source, include, room_of(source.path) + " may not include");
+    if (std::regex_search(source.text, call)) found_.push_back(source.path + ": it may not print");
   }
 
   void hold_to_one_file(const Source& source, const Include& include) {
@@ -139,33 +147,35 @@ const Arrows& designed_arrows() {
       {"scenario", {"base"}},
       {"protocol", {"base", "scenario"}},
       {"wire", {"base", "protocol"}},
-      {"measure", {"base"}},
-      {"faults", {"base", "scenario", "measure"}},
-      {"engine", {"base", "scenario", "measure", "faults", "protocol", "wire"}},
-      {"columns", {"base", "scenario", "measure", "faults", "engine"}},
-      {"sim", {"engine", "columns"}},
-      {"control", {"base", "scenario", "measure", "faults"}},
-      {"live", {"engine", "control", "page"}},
+      {"metrics", {"base"}},
+      {"faults", {"base", "scenario", "metrics"}},
+      {"engine", {"base", "scenario", "metrics", "faults", "protocol", "wire"}},
+      {"batch", {"base", "scenario", "metrics", "faults", "engine"}},
+      {"sim", {"engine", "batch"}},
+      {"control", {"base", "scenario", "metrics", "faults"}},
+      {"http_nodes", {"engine", "control", "page"}},
       {"host", {"base"}},
-      {"history", {"base", "scenario", "measure"}},
+      {"history", {"base", "scenario", "metrics"}},
       {"workload", {"history"}},
       {"checks", {"history", "workload"}},
       {"images", {"host", "scenario"}},
-      {"programs", {"host", "images", "checks", "faults", "engine"}},
-      {"drafting", {"programs"}},
+      {"harness", {"host", "images", "checks", "faults", "engine"}},
+      {"drafting", {"harness"}},
       {"theory", {"base", "scenario"}},
-      {"verdict", {"base", "scenario", "measure", "checks"}},
-      {"regression", {"base", "scenario", "measure", "faults", "checks", "verdict"}},
-      {"baseline", {"base", "scenario", "measure", "regression"}},
-      {"store", {"base", "measure", "record"}},
+      {"verdict", {"base", "scenario", "metrics", "checks"}},
+      {"regression", {"base", "scenario", "metrics", "faults", "checks", "verdict"}},
+      {"baseline", {"base", "scenario", "metrics", "regression"}},
+      {"store", {"base", "metrics", "record"}},
       {"record", {"base", "verdict"}},
-      {"report", {"base", "scenario", "measure", "faults", "checks", "verdict", "regression", "record"}},
-      {"page", {"base", "scenario", "measure", "faults", "engine", "report"}},
-      {"runner", {"sim", "live", "programs", "verdict", "report"}},
-      {"search", {"base", "scenario", "measure", "faults"}},
-      {"questions", {"runner", "baseline", "page", "search"}},
-      {"describing", {"runner", "drafting"}},
-      {"cli", {"questions", "describing", "theory", "store"}},
+      {"report", {"base", "scenario", "metrics", "faults", "checks", "verdict", "regression", "record"}},
+      {"page", {"base", "scenario", "metrics", "faults", "engine", "report"}},
+      {"runner", {"sim", "http_nodes", "harness", "verdict", "report"}},
+      {"testgen", {"base", "scenario", "metrics", "faults"}},
+      {"triage", {"runner", "page", "testgen"}},
+      {"compare", {"triage", "baseline"}},
+      {"search", {"compare"}},
+      {"discovery", {"runner", "drafting"}},
+      {"cli", {"compare", "search", "discovery", "theory", "store"}},
       {"bench", {"cli"}},
       {"study", {"cli"}},
       {"packaging", {}},
@@ -175,7 +185,8 @@ const Arrows& designed_arrows() {
 
 std::string room_of(const std::string& path) {
   static const std::regex folders(
-      R"(^(?:src/(?:models/|results/|engine/(?=protocol/|wire/)|programs/(?=host/|history/|workload/|checks/|images/|drafting/))?|)"
+      R"(^(?:src/(?:gossip/|sim/(?=batch/|theory/)|store/(?=baseline/|record/)|report/(?=page/)|)"
+      R"(http_nodes/(?=control/)|harness/(?=images/)|discovery/(?=drafting/))?|)"
       R"(tools/(?=bench/|study/|packaging/))?([^/]+)/.*)");
   std::smatch match;
   return std::regex_match(path, match, folders) ? match[1].str() : "";
@@ -183,9 +194,10 @@ std::string room_of(const std::string& path) {
 
 std::size_t floor_of(const std::string& path) {
   static const std::vector<std::string> floors = {
-      "src/base/",      "src/scenario/",   "src/measure/", "faults/",     "src/engine/",
-      "src/programs/",  "src/results/",    "src/models/",  "src/runner/", "src/search/",
-      "src/questions/", "src/describing/", "src/cli/"};
+      "src/base/",      "src/scenario/",   "src/metrics/", "src/host/",   "faults/",         "src/history/",
+      "src/gossip/",    "src/workload/",   "src/testgen/", "src/checks/", "src/sim/",        "src/harness/",
+      "src/verdict/",   "src/regression/", "src/store/",   "src/report/", "src/http_nodes/", "src/runner/",
+      "src/discovery/", "src/triage/",     "src/compare/", "src/search/", "src/cli/"};
   return static_cast<std::size_t>(
       std::ranges::find_if(floors, [&](const std::string& each) { return path.starts_with(each); }) -
       floors.begin());
@@ -198,7 +210,7 @@ std::vector<std::string> violations(const std::vector<Source>& sources) {
 }
 
 Arrows arrows_of_cmake(const std::string& text) {
-  static const std::regex line(R"((?:^|\n)room\((\w+)([^)]*)\))");
+  static const std::regex line(R"((?:^|\n)module\((\w+)([^)]*)\))");
   Arrows arrows;
   for (std::sregex_iterator match(text.begin(), text.end(), line), end; match != end; ++match) {
     std::set<std::string>& uses = arrows[(*match)[1]];

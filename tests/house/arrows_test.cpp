@@ -38,17 +38,17 @@ const std::vector<Source>& tree() {
 /// A small source tree without violations.
 const std::vector<Source> kHouse = {
     {"src/base/ids.hpp", ""},
-    {"src/engine/protocol/push.hpp", "#pragma once\n#include \"base/ids.hpp\"\n"},
-    {"src/measure/ledger.hpp", "#include <base/ids.hpp>\n"},
-    {"faults/drop.hpp", "#include \"measure/ledger.hpp\"\n"},
-    {"src/engine/engine.hpp", "#include \"faults/drop.hpp\"\n"},
-    {"src/models/live/server.hpp", "#include \"engine/engine.hpp\"\n#include \"base/ids.hpp\"\n"},
-    {"src/models/live/server.cpp",
+    {"src/gossip/protocol/push.hpp", "#pragma once\n#include \"base/ids.hpp\"\n"},
+    {"src/metrics/commit_counter.hpp", "#include <base/ids.hpp>\n"},
+    {"faults/drop.hpp", "#include \"metrics/commit_counter.hpp\"\n"},
+    {"src/gossip/engine/engine.hpp", "#include \"faults/drop.hpp\"\n"},
+    {"src/http_nodes/server.hpp", "#include \"gossip/engine/engine.hpp\"\n#include \"base/ids.hpp\"\n"},
+    {"src/http_nodes/server.cpp",
      "#include \"server.hpp\"\n#include <curl/curl.h>\n#include <event2/http.h>\n"},
     {"src/scenario/toml.cpp", "#include <toml++/toml.h>\n"},
-    {"src/results/verdict/intervals.cpp", "#include <boost/math/distributions/beta.hpp>\n"},
-    {"tools/bench/bare.cpp", "#include <curl/curl.h>\n#include \"models/live/server.hpp\"\n"},
-    {"src/cli/main.cpp", "#include \"models/live/server.hpp\"\n#include <vector>\n"},
+    {"src/verdict/intervals.cpp", "#include <boost/math/distributions/beta.hpp>\n"},
+    {"tools/bench/bare.cpp", "#include <curl/curl.h>\n#include \"http_nodes/server.hpp\"\n"},
+    {"src/cli/main.cpp", "#include \"http_nodes/server.hpp\"\n#include <vector>\n"},
 };
 
 std::vector<std::string> violations_with(const Source& added) {
@@ -73,8 +73,9 @@ TEST(Arrows, TheBuildSaysTheSame) {
 
 TEST(Arrows, BuildLinesAreUnderstood) {
   const Arrows arrows = arrows_of_cmake(
-      "# room(old FOLDER src/old)\nroom(base FOLDER src/base USES fmt::fmt)\n"
-      "room(run FOLDER src/engine\n     USES base protocol OWNS Some::library)\nroom(rest FOLDER rest OWNS "
+      "# module(old FOLDER src/old)\nmodule(base FOLDER src/base USES fmt::fmt)\n"
+      "module(run FOLDER src/engine\n     USES base protocol OWNS Some::library)\nmodule(rest FOLDER rest "
+      "OWNS "
       "thing)\n");
   EXPECT_EQ(arrows, (Arrows{{"base", {}}, {"run", {"base", "protocol"}}, {"rest", {}}}));
 }
@@ -82,7 +83,7 @@ TEST(Arrows, BuildLinesAreUnderstood) {
 TEST(Arrows, AGoodHouseIsAccepted) { EXPECT_THAT(violations(kHouse), IsEmpty()); }
 
 TEST(Arrows, RoomsOfFiles) {
-  EXPECT_EQ(room_of("src/models/live/server.cpp"), "live");
+  EXPECT_EQ(room_of("src/http_nodes/server.cpp"), "http_nodes");
   EXPECT_EQ(room_of("faults/drop.cpp"), "faults");
   EXPECT_EQ(room_of("src/cli/main.cpp"), "cli");
   EXPECT_EQ(room_of("tools/bench/bare.cpp"), "bench");
@@ -90,28 +91,30 @@ TEST(Arrows, RoomsOfFiles) {
 }
 
 TEST(Arrows, AnArrowBackIsReported) {
-  EXPECT_THAT(violations_with(
-                  {"src/engine/protocol/bad.cpp", "\n#include <vector>\n#include \"engine/engine.hpp\"\n"}),
-              ElementsAre("src/engine/protocol/bad.cpp:3: protocol may not include engine/engine.hpp"));
+  EXPECT_THAT(
+      violations_with(
+          {"src/gossip/protocol/bad.cpp", "\n#include <vector>\n#include \"gossip/engine/engine.hpp\"\n"}),
+      ElementsAre("src/gossip/protocol/bad.cpp:3: protocol may not include gossip/engine/engine.hpp"));
 }
 
 TEST(Arrows, EveryWayToWriteAnIncludeIsReported) {
-  for (const char* text : {"#include \"engine/engine.hpp\"", "  #  include <engine/engine.hpp>",
-                           "#include\"../engine/engine.hpp\"", "#include \"src/engine/engine.hpp\" // why"})
-    EXPECT_THAT(violations_with({"src/measure/bad.hpp", text}), SizeIs(1)) << text;
+  for (const char* text :
+       {"#include \"gossip/engine/engine.hpp\"", "  #  include <gossip/engine/engine.hpp>",
+        "#include\"../gossip/engine/engine.hpp\"", "#include \"src/gossip/engine/engine.hpp\" // why"})
+    EXPECT_THAT(violations_with({"src/metrics/bad.hpp", text}), SizeIs(1)) << text;
 }
 
 TEST(Arrows, NeighboursMayNotMeet) {
-  EXPECT_THAT(violations_with({"src/measure/bad.hpp", "#include \"engine/protocol/push.hpp\""}), SizeIs(1));
-  EXPECT_THAT(violations_with({"src/results/verdict/bad.hpp", "#include \"faults/drop.hpp\""}), SizeIs(1));
+  EXPECT_THAT(violations_with({"src/metrics/bad.hpp", "#include \"gossip/protocol/push.hpp\""}), SizeIs(1));
+  EXPECT_THAT(violations_with({"src/verdict/bad.hpp", "#include \"faults/drop.hpp\""}), SizeIs(1));
   EXPECT_THAT(violations_with({"src/cli/bad.hpp", "#include \"tools/bench/bare.cpp\""}), SizeIs(1));
 }
 
 TEST(Arrows, AQuestionThatPrintsOrStartsRunsIsReported) {
   for (const char* text : {"#include <cstdio>", "#include <iostream>", "#include \"cli/main.cpp\"",
-                           "void f() { fmt::print(\"x\"); }", "#include \"models/live/server.hpp\""})
-    EXPECT_THAT(violations_with({"src/questions/bad.cpp", text}), SizeIs(1)) << text;
-  EXPECT_THAT(violations_with({"src/questions/good.cpp", "#include <fmt/format.h>"}), IsEmpty());
+                           "void f() { fmt::print(\"x\"); }", "#include \"http_nodes/server.hpp\""})
+    EXPECT_THAT(violations_with({"src/triage/bad.cpp", text}), SizeIs(1)) << text;
+  EXPECT_THAT(violations_with({"src/triage/good.cpp", "#include <fmt/format.h>"}), IsEmpty());
 }
 
 TEST(Arrows, NoneBetweenFoldersRunsUpward) {
@@ -133,18 +136,17 @@ TEST(Arrows, AnUnknownRoomIsReported) {
 TEST(Arrows, ABorrowedLibraryIsReported) {
   for (const char* header : {"event2/event.h", "event.h", "evhttp.h", "curl/curl.h", "toml++/toml.h",
                              "sqlite3.h", "pugixml.hpp", "boost/math/tools/roots.hpp"})
-    EXPECT_FALSE(violations_with({"src/engine/bad.cpp", "#include <" + std::string(header) + ">"}).empty())
+    EXPECT_FALSE(
+        violations_with({"src/gossip/engine/bad.cpp", "#include <" + std::string(header) + ">"}).empty())
         << header;
 }
 
 TEST(Arrows, BoostInASecondFileOrAHeaderIsReported) {
-  EXPECT_THAT(
-      violations_with({"src/results/verdict/more.cpp", "#include <boost/math/tools/roots.hpp>"}),
-      ElementsAre("src/results/verdict/more.cpp:1: src/results/verdict/intervals.cpp alone may include "
-                  "boost/math/tools/roots.hpp"));
-  EXPECT_THAT(
-      violations({{"src/results/verdict/limits.hpp", "#include <boost/math/tools/roots.hpp>"}}),
-      ElementsAre("src/results/verdict/limits.hpp:1: a header may not include boost/math/tools/roots.hpp"));
+  EXPECT_THAT(violations_with({"src/verdict/more.cpp", "#include <boost/math/tools/roots.hpp>"}),
+              ElementsAre("src/verdict/more.cpp:1: src/verdict/intervals.cpp alone may include "
+                          "boost/math/tools/roots.hpp"));
+  EXPECT_THAT(violations({{"src/verdict/limits.hpp", "#include <boost/math/tools/roots.hpp>"}}),
+              ElementsAre("src/verdict/limits.hpp:1: a header may not include boost/math/tools/roots.hpp"));
 }
 
 }  // namespace

@@ -15,11 +15,11 @@
 #include <string>
 #include <vector>
 
-#include "engine/wire/body.hpp"
-#include "models/live/client.hpp"
-#include "models/live/listener.hpp"
+#include "gossip/wire/body.hpp"
+#include "http_nodes/gossip_client.hpp"
+#include "http_nodes/listener.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 using ::testing::ElementsAre;
@@ -183,4 +183,4 @@ TEST_F(ClientTest, GoesWithWhatIsStillOnItsWay) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

@@ -1,8 +1,8 @@
-#include "models/live/clock.hpp"
+#include "http_nodes/clock.hpp"
 
 #include <gtest/gtest.h>
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 TEST(ScenarioClock, FollowsTheWallClockWhileNothingIsOverdue) {
@@ -33,4 +33,4 @@ TEST(ScenarioClock, MakesUpOnlyForAShortWait) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

@@ -7,11 +7,11 @@
 #include <string>
 #include <string_view>
 
-#include "models/live/http.hpp"
+#include "http_nodes/http.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/socket.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 using nlohmann::json;
@@ -115,4 +115,4 @@ TEST_F(FaultyControlPort, TheStatusHasTheWholeAccountOfMessages) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

@@ -1,4 +1,4 @@
-#include "models/live/decoder.hpp"
+#include "http_nodes/decoder.hpp"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 
 #include "tests/live/running.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 class DecoderTest : public ::testing::Test {
@@ -51,4 +51,4 @@ TEST_F(DecoderTest, AnAlteredValueIsOneForeignVersionThatTheNodeServes) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

@@ -7,15 +7,15 @@
 
 #include <string>
 
-#include "models/live/cluster.hpp"
-#include "models/theory/push_law.hpp"
+#include "http_nodes/cluster.hpp"
+#include "sim/theory/push_law.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/exact_binomial.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
-using measure::End;
+using metrics::End;
 using testing::two_sided_p_value;
 using theory::push_reaches_all;
 
@@ -34,7 +34,7 @@ void PrintTo(const Setting& setting, std::ostream* out) {
 }
 
 /// Versions overlap, and no deadline cuts them.
-measure::Outcome run_setting(const Setting& setting) {
+metrics::Outcome run_setting(const Setting& setting) {
   const scenario::Scenario scenario = scenario_of(
       fmt::format("cluster.nodes = {}\n"
                   "gossip = {{ fanout = {}, rounds = {}, interval = \"10ms\" }}\n"
@@ -47,8 +47,8 @@ measure::Outcome run_setting(const Setting& setting) {
 
 class PushLiveStatistics : public ::testing::TestWithParam<Setting> {
  protected:
-  static std::uint64_t committed(const measure::Outcome& outcome) {
-    return measure::summarize(outcome).committed;
+  static std::uint64_t committed(const metrics::Outcome& outcome) {
+    return metrics::summarize(outcome).committed;
   }
 
   static std::uint64_t batches_of_nodes() { return std::uint64_t{GetParam().rounds} * GetParam().fanout; }
@@ -56,7 +56,7 @@ class PushLiveStatistics : public ::testing::TestWithParam<Setting> {
 
 TEST_P(PushLiveStatistics, AgreeWithTheExactLaw) {
   const Setting& setting = GetParam();
-  const measure::Outcome outcome = run_setting(setting);
+  const metrics::Outcome outcome = run_setting(setting);
   ASSERT_EQ(outcome.versions.size(), kVersions);
 
   const auto law =
@@ -64,13 +64,13 @@ TEST_P(PushLiveStatistics, AgreeWithTheExactLaw) {
   EXPECT_GE(two_sided_p_value(committed(outcome), kVersions, static_cast<double>(law)), kAlpha)
       << committed(outcome) << " of " << kVersions << " committed; the law says " << law;
 
-  const measure::Evidence& loss = outcome.faults.at(0);
+  const metrics::Evidence& loss = outcome.faults.at(0);
   EXPECT_EQ(loss.hit, outcome.messages.dropped);
   EXPECT_GE(two_sided_p_value(loss.hit, outcome.messages.sent, setting.loss), kAlpha)
       << loss.hit << " of " << outcome.messages.sent << " dropped";
   EXPECT_EQ(loss.eligible, loss.off ? 0 : outcome.messages.sent);
 
-  for (const measure::VersionRecord& version : outcome.versions) {
+  for (const metrics::VersionRecord& version : outcome.versions) {
     EXPECT_EQ(version.sent, setting.fanout + version.learnings * batches_of_nodes()) << version.version;
     EXPECT_EQ(version.end == End::committed, version.learnings == setting.nodes) << version.version;
   }
@@ -89,9 +89,9 @@ TEST(PushLive, AVersionCostsWhatItsBatchesSend) {
       "cluster.nodes = 9\ngossip = { fanout = 4, rounds = 3, interval = \"10ms\" }\n"
       "publish = { versions = 20, interval = \"3ms\", fanout = 2, deadline = \"1h\" }");
   engine::Observer observer;
-  const measure::Outcome outcome = run(scenario, observer);
+  const metrics::Outcome outcome = run(scenario, observer);
   ASSERT_EQ(outcome.versions.size(), 20U);
-  for (const measure::VersionRecord& version : outcome.versions) {
+  for (const metrics::VersionRecord& version : outcome.versions) {
     ASSERT_EQ(version.end, End::committed);
     EXPECT_EQ(version.sent, 9U * 3 * 4 + 2);
   }
@@ -106,7 +106,7 @@ TEST(PushLive, OneSeedDrawsTheSameWhateverTheTiming) {
                     "publish = { versions = 30, interval = \"2ms\", deadline = \"1h\" }\n"
                     "fault = [{ name = \"loss\", kind = \"drop\", probability = \"50%\" }]");
     engine::Observer observer;
-    const measure::Outcome outcome = run(scenario, observer);
+    const metrics::Outcome outcome = run(scenario, observer);
     return to_string(outcome.learned_digest) + fmt::format(" {}", outcome.messages.dropped);
   };
   EXPECT_EQ(digest("seed = 5\n"), digest("seed = 5\n"));
@@ -114,4 +114,4 @@ TEST(PushLive, OneSeedDrawsTheSameWhateverTheTiming) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

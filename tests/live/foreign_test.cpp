@@ -8,10 +8,10 @@
 #include "tests/live/running.hpp"
 #include "tests/support/socket.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
-using measure::End;
+using metrics::End;
 using testing::ask;
 using testing::Connection;
 using testing::put;
@@ -25,7 +25,7 @@ TEST(Foreign, AVersionPutToOneNodeIsGossipedToAll) {
   RunningCluster cluster(idle_scenario(kLively));
   EXPECT_EQ(ask(cluster.port(4), put("777")).status, 200);
   cluster.wait_for_commit(777);
-  const measure::Outcome outcome = cluster.stop();
+  const metrics::Outcome outcome = cluster.stop();
   ASSERT_EQ(outcome.foreign.size(), 1U);
   EXPECT_EQ(outcome.foreign[0].version, 777);
   EXPECT_EQ(outcome.foreign[0].learnings, 6U);
@@ -39,7 +39,7 @@ TEST(Foreign, RequestsAreNoMessages) {
         request("GET", "/nowhere"), put("777", "Hearsay-Ticket: 0-made-up\r\n"),
         put("nonsense", "Hearsay-Ticket: 0-made-up\r\n")})
     ask(cluster.port(0), text);
-  const measure::Outcome outcome = cluster.stop();
+  const metrics::Outcome outcome = cluster.stop();
   EXPECT_EQ(outcome.messages.foreign, 8U);
   EXPECT_EQ(outcome.messages.sent, 0U);
   EXPECT_EQ(outcome.messages.delivered, 0U);
@@ -62,7 +62,7 @@ TEST(Foreign, TheInitiatorSkipsNumbersAlreadySeen) {
         client.emplace(ports[2]);
         client->send(put("1") + put("3"));
       });
-  const measure::Outcome outcome = cluster.outcome();
+  const metrics::Outcome outcome = cluster.outcome();
   ASSERT_EQ(outcome.foreign.size(), 2U);
   EXPECT_EQ(outcome.foreign[0].version, 1);
   EXPECT_EQ(outcome.foreign[1].version, 3);
@@ -81,7 +81,7 @@ TEST(Foreign, AVersionCostsWhatItsRoundsSend) {
         client.emplace(ports[2]);
         client->send(put("777"));
       });
-  const measure::Outcome outcome = cluster.outcome();
+  const metrics::Outcome outcome = cluster.outcome();
   ASSERT_EQ(outcome.foreign.size(), 1U);
   EXPECT_EQ(outcome.foreign[0].version, 777);
   EXPECT_EQ(outcome.foreign[0].sent, 6U * 5 * 3);
@@ -91,4 +91,4 @@ TEST(Foreign, AVersionCostsWhatItsRoundsSend) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

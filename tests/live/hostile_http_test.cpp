@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "models/live/node_server.hpp"
+#include "http_nodes/node_server.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/socket.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 using ::testing::AnyOf;
@@ -128,10 +128,10 @@ TEST_F(HostileHttp, MadeUpTicketsAreRefused) {
     EXPECT_EQ(response.status, 409) << ticket;
   }
   expect_untouched();
-  const measure::Outcome outcome = cluster_.stop();
+  const metrics::Outcome outcome = cluster_.stop();
   EXPECT_EQ(outcome.messages.delivered, 0U);
   EXPECT_THAT(outcome.versions, IsEmpty());
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

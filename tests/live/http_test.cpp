@@ -7,12 +7,12 @@
 #include <optional>
 #include <string>
 
-#include "models/live/http.hpp"
-#include "models/live/node_server.hpp"
+#include "http_nodes/http.hpp"
+#include "http_nodes/node_server.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/socket.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 using testing::ask;
@@ -148,4 +148,4 @@ TEST(HttpFull, VersionsBeyondAMillionAreRefused) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

@@ -7,11 +7,11 @@
 
 #include <string>
 
-#include "models/live/node_server.hpp"
+#include "http_nodes/node_server.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/socket.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 using testing::ask;
@@ -84,7 +84,7 @@ TEST(JsonClients, TellVersionsThatSpreadAsAnyOther) {
       "cluster.nodes = 6\ngossip = { fanout = 3, interval = \"10ms\" }\npublish.deadline = \"1h\"\n"));
   EXPECT_EQ(ask(cluster.port(4), put(R"({"tells": [[5, 7]]})")).status, 200);
   for (const Version version : {5, 6, 7}) cluster.wait_for_commit(version);
-  const measure::Outcome outcome = cluster.stop();
+  const metrics::Outcome outcome = cluster.stop();
   EXPECT_EQ(outcome.foreign.size(), 3U);
   EXPECT_EQ(outcome.messages.foreign, 1U);
   expect_balanced(outcome);
@@ -102,4 +102,4 @@ TEST(JsonClients, MayTakePartInAntiEntropy) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

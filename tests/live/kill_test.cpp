@@ -10,11 +10,11 @@
 #include <system_error>
 #include <thread>
 
-#include "models/live/cluster.hpp"
+#include "http_nodes/cluster.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/socket.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 using testing::ask;
@@ -91,10 +91,10 @@ TEST(Kill, WhatIsSentToADeadNodeFails) {
       "\"1h\", retry = false }\n"
       "fault = [{ name = \"crash\", kind = \"kill\", nodes = 0 }]");
   engine::Observer observer;
-  const measure::Outcome outcome = run(scenario, observer);
+  const metrics::Outcome outcome = run(scenario, observer);
   EXPECT_EQ(outcome.messages.sent, 3U);
   EXPECT_EQ(outcome.messages.failed, 3U);
-  for (const measure::VersionRecord& version : outcome.versions) EXPECT_EQ(version.refused, 1U);
+  for (const metrics::VersionRecord& version : outcome.versions) EXPECT_EQ(version.refused, 1U);
   expect_balanced(outcome);
 }
 
@@ -106,7 +106,7 @@ class Counter final : public engine::Observer {
   std::uint64_t learnings = 0;
 };
 
-measure::Outcome run_under_fire(const std::string& state, Counter& counter) {
+metrics::Outcome run_under_fire(const std::string& state, Counter& counter) {
   const scenario::Scenario scenario = scenario_of(
       "cluster.nodes = 12\ngossip = { fanout = 3, rounds = 5, interval = \"10ms\" }\n"
       "publish = { versions = 100, interval = \"5ms\", deadline = \"2s\" }\n"
@@ -117,14 +117,14 @@ measure::Outcome run_under_fire(const std::string& state, Counter& counter) {
 }
 
 /// Connections break again and again during requests. Each message must be counted once, with its outcome.
-void expect_each_counted_once(const measure::Outcome& outcome, const Counter& counter) {
+void expect_each_counted_once(const metrics::Outcome& outcome, const Counter& counter) {
   expect_balanced(outcome);
   EXPECT_GT(outcome.messages.failed, 100U);
   EXPECT_GT(outcome.messages.delivered, outcome.messages.failed);
   EXPECT_EQ(outcome.messages.dropped, outcome.faults.at(1).hit);
   EXPECT_GT(outcome.faults.at(0).hit, 50U);
   std::uint64_t learnings = 0;
-  for (const measure::VersionRecord& version : outcome.versions) learnings += version.learnings;
+  for (const metrics::VersionRecord& version : outcome.versions) learnings += version.learnings;
   EXPECT_EQ(learnings, counter.learnings);
 }
 
@@ -140,4 +140,4 @@ TEST(KillUnderFire, EachMessageIsCountedOnceInAnEndlessEpidemic) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

@@ -15,12 +15,12 @@
 #include <thread>
 #include <vector>
 
-#include "engine/wire/body.hpp"
+#include "gossip/wire/body.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/build.hpp"
 #include "tests/support/socket.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 using testing::ask;
@@ -174,4 +174,4 @@ TEST(Kv, AllNodesEndWithWhatTheWritesLeft) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

@@ -1,6 +1,6 @@
 // Exceptions must not pass through the C code of the event loop.
 
-#include "models/live/loop.hpp"
+#include "http_nodes/loop.hpp"
 
 #include <event2/event.h>
 #include <gmock/gmock.h>
@@ -9,10 +9,10 @@
 #include <functional>
 #include <stdexcept>
 
-#include "models/live/cluster.hpp"
+#include "http_nodes/cluster.hpp"
 #include "tests/live/running.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 using ::testing::ThrowsMessage;
@@ -50,4 +50,4 @@ TEST(Loop, AnExceptionOfTheObserverEndsTheRun) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

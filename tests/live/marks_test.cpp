@@ -5,16 +5,16 @@
 
 #include <string>
 
-#include "models/live/cluster.hpp"
+#include "http_nodes/cluster.hpp"
 #include "tests/live/running.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 constexpr std::uint64_t kNodes = 5;
 
 struct Result {
-  measure::Outcome outcome;
+  metrics::Outcome outcome;
   std::uint64_t connections = 0;
 };
 
@@ -45,7 +45,7 @@ TEST(Marks, AGarbledMessageIsTakenInAndRejectedOverAConnectionThatIsKept) {
   const Result result = run_with("kind = \"corrupt\", probability = 1");
   EXPECT_EQ(result.outcome.messages.delivered, 40U);
   EXPECT_EQ(result.outcome.messages.rejected, 40U);
-  EXPECT_EQ(measure::summarize(result.outcome).never_entered, 40U);
+  EXPECT_EQ(metrics::summarize(result.outcome).never_entered, 40U);
   EXPECT_LE(result.connections, kNodes);
 }
 
@@ -58,16 +58,16 @@ TEST(Marks, AResetCutsItsConnectionEachTimeAndNobodyTakesItIn) {
   EXPECT_GE(resets, 30U);
   EXPECT_EQ(result.outcome.messages.dropped, resets);
   EXPECT_EQ(result.outcome.messages.delivered, 80U - resets);
-  EXPECT_EQ(measure::summarize(result.outcome).never_entered, resets);
+  EXPECT_EQ(metrics::summarize(result.outcome).never_entered, resets);
   EXPECT_GE(result.connections, resets - kNodes);
 }
 
 TEST(Marks, AMessageWithoutAResponseIsTakenInAndItsConnectionGone) {
   const Result result = run_with("kind = \"drop\", probability = 1, what = \"response\"");
   EXPECT_EQ(result.outcome.messages.delivered, 40U);
-  EXPECT_EQ(measure::summarize(result.outcome).never_entered, 0U);
+  EXPECT_EQ(metrics::summarize(result.outcome).never_entered, 0U);
   EXPECT_GE(result.connections, 40U - kNodes);
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

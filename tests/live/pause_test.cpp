@@ -7,14 +7,14 @@
 #include <string>
 #include <vector>
 
-#include "models/live/cluster.hpp"
+#include "http_nodes/cluster.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/socket.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
-using measure::Event;
+using metrics::Event;
 using testing::Connection;
 using ::testing::IsEmpty;
 using testing::put;
@@ -25,12 +25,12 @@ std::string paused(const std::string& nodes, const std::string& more) {
 }
 
 /// Keeps the learnings of a run, in order.
-class Learnings final : public engine::Observer, private measure::EventSink {
+class Learnings final : public engine::Observer, private metrics::EventSink {
  public:
   std::vector<Event> all;
 
  private:
-  measure::EventSink* events() override { return this; }
+  metrics::EventSink* events() override { return this; }
   void happened(const Event& event) override {
     if (event.kind == Event::Kind::learn) all.push_back(event);
   }
@@ -43,7 +43,7 @@ TEST(Pause, WhatReachesANodeWaitsForItToGoOnAndIsHandledInOrder) {
       "publish = { versions = 5, interval = \"10ms\", fanout = 2, deadline = \"1h\" }\n" +
       paused("0", ", for = \"150ms\""));
   Learnings learnings;
-  const measure::Outcome outcome = run(scenario, learnings);
+  const metrics::Outcome outcome = run(scenario, learnings);
   expect_balanced(outcome);
   EXPECT_EQ(outcome.messages.delivered, 10U);
   Version next = 1;
@@ -63,7 +63,7 @@ TEST(Pause, ManyNodesThatAreStoppedHoldUpNoOther) {
       "publish = { versions = 1, interval = \"1ms\", fanout = 50, deadline = \"1h\" }\n" +
       paused("\"0..44\"", ", for = \"300ms\""));
   Learnings learnings;
-  const measure::Outcome outcome = run(scenario, learnings);
+  const metrics::Outcome outcome = run(scenario, learnings);
   ASSERT_EQ(learnings.all.size(), 50U);
   for (std::size_t i = 0; i < 5; ++i) EXPECT_GE(learnings.all[i].to, 45U);
   EXPECT_EQ(outcome.messages.delivered, 50U);
@@ -89,7 +89,7 @@ TEST(Pause, WhatWaitsAtANodeThatDiesFails) {
       "fault = [{ name = \"nap\", kind = \"pause\", nodes = 0, for = \"350ms\" }, "
       "{ name = \"crash\", kind = \"kill\", nodes = 0, at = \"300ms\", restart_after = \"0s\" }]");
   engine::Observer observer;
-  const measure::Outcome outcome = run(scenario, observer);
+  const metrics::Outcome outcome = run(scenario, observer);
   expect_balanced(outcome);
   EXPECT_EQ(outcome.messages.failed, 4U);
   EXPECT_EQ(outcome.messages.sent, 4U);
@@ -105,7 +105,7 @@ TEST(Pause, TheEndOfARunLeavesWhatWaitsInFlight) {
     client.emplace(ports[0]);
     client->send(put("17"));
   });
-  const measure::Outcome outcome = cluster.outcome();
+  const metrics::Outcome outcome = cluster.outcome();
   expect_balanced(outcome);
   EXPECT_EQ(outcome.messages.in_flight, 4U);
   EXPECT_THAT(client->read_to_end(), IsEmpty());
@@ -134,4 +134,4 @@ TEST(Pause, WhoWaitsMayHangUp) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "models/live/cluster.hpp"
+#include "http_nodes/cluster.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/chi_square.hpp"
 #include "tests/support/duration_laws.hpp"
@@ -19,7 +19,7 @@
 #include "tests/support/loss_runs.hpp"
 #include "tests/support/uniformity.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 scenario::Scenario published_only(const std::string& fault, int versions = 200) {
@@ -37,8 +37,8 @@ class RatesLiveStatistics : public ::testing::TestWithParam<std::string> {};
 TEST_P(RatesLiveStatistics, AreThoseThatAreWritten) {
   const scenario::Scenario scenario = published_only("probability = \"30%\", kind = " + GetParam());
   engine::Observer observer;
-  const measure::Outcome outcome = run(scenario, observer);
-  const measure::Evidence& evidence = outcome.faults.at(0);
+  const metrics::Outcome outcome = run(scenario, observer);
+  const metrics::Evidence& evidence = outcome.faults.at(0);
   EXPECT_EQ(evidence.eligible, 2'000U);
   EXPECT_GT(testing::two_sided_p_value(evidence.hit, evidence.eligible, 0.3), testing::kFalseAlarm)
       << evidence.hit;
@@ -53,15 +53,15 @@ INSTANTIATE_TEST_SUITE_P(Kinds, RatesLiveStatistics,
                                            "\"reorder\", behind = 2, at_most = \"20ms\""));
 
 /// Keeps what became of every message, in the order in which they were sent.
-class Sends final : public engine::Observer, public measure::EventSink {
+class Sends final : public engine::Observer, public metrics::EventSink {
  public:
-  measure::EventSink* events() override { return this; }
-  void happened(const measure::Event& event) override {
-    if (event.kind == measure::Event::Kind::send) all.push_back(event);
+  metrics::EventSink* events() override { return this; }
+  void happened(const metrics::Event& event) override {
+    if (event.kind == metrics::Event::Kind::send) all.push_back(event);
   }
   void reached(Tick) override {}
 
-  std::vector<measure::Event> all;
+  std::vector<metrics::Event> all;
 };
 
 // 2,000 delays each: a distribution function that is off by 0.11 anywhere fails almost surely.
@@ -69,10 +69,10 @@ TEST(DelayLiveStatistics, EveryDistributionIsWhatItsFormulaSays) {
   for (const testing::DurationLaw& law : testing::duration_laws()) {
     const scenario::Scenario scenario = published_only("kind = \"delay\", delay = " + law.written);
     Sends sends;
-    const measure::Outcome outcome = run(scenario, sends);
+    const metrics::Outcome outcome = run(scenario, sends);
     EXPECT_EQ(outcome.messages.delivered, 2'000U);
     std::vector<double> delays;
-    for (const measure::Event& send : sends.all) delays.push_back(send.duration);
+    for (const metrics::Event& send : sends.all) delays.push_back(send.duration);
     EXPECT_GT(testing::kolmogorov_smirnov_p_value(delays, law.distribution), testing::kFalseAlarm)
         << law.written;
   }
@@ -85,11 +85,11 @@ TEST(BurstLiveStatistics, RunsOfLossesOfEachReceiverAreGeometricWithTheirMean) {
   const scenario::Scenario scenario =
       published_only("kind = \"burst\", scope = \"to\", probability = 0.5, burst_length = 2.5", 1'000);
   Sends sends;
-  const measure::Outcome outcome = run(scenario, sends);
+  const metrics::Outcome outcome = run(scenario, sends);
   EXPECT_EQ(sends.all.size(), 10'000U);
   expect_balanced(outcome);
   std::map<NodeId, std::vector<bool>> lost;
-  for (const measure::Event& send : sends.all) lost[send.to].push_back(send.fate != kGoesOn);
+  for (const metrics::Event& send : sends.all) lost[send.to].push_back(send.fate != kGoesOn);
   std::vector<std::uint64_t> runs(kKinds);
   for (const auto& [to, losses] : lost) {
     const std::vector<std::uint64_t> of_one = testing::runs_of(losses, kKinds);
@@ -99,4 +99,4 @@ TEST(BurstLiveStatistics, RunsOfLossesOfEachReceiverAreGeometricWithTheirMean) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

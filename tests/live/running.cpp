@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "models/live/cluster.hpp"
+#include "http_nodes/cluster.hpp"
 #include "tests/support/written.hpp"
 
 // Only the thread sanitizer calls this function. libevent takes a descriptor out of epoll only after it was
@@ -16,7 +16,7 @@
 // nothing to take out.
 extern "C" const char* __tsan_default_suppressions() { return "race_top:epoll_ctl"; }
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 constexpr std::chrono::seconds kHang{30};
@@ -45,7 +45,7 @@ RunningCluster::RunningCluster(scenario::Scenario scenario, std::function<void(c
 
 RunningCluster::~RunningCluster() { stopping_ = true; }
 
-measure::Outcome RunningCluster::run_to_the_end() {
+metrics::Outcome RunningCluster::run_to_the_end() {
   try {
     Cluster cluster(scenario_, *this,
                     scenario_.publish.versions == scenario::kEndless ? ClockMode::wall : ClockMode::waiting);
@@ -77,18 +77,18 @@ void RunningCluster::wait_for_commit(Version version) {
     throw std::runtime_error("not committed: version " + std::to_string(version));
 }
 
-measure::Outcome RunningCluster::stop() {
+metrics::Outcome RunningCluster::stop() {
   stopping_ = true;
   return outcome();
 }
 
-void expect_balanced(const measure::Outcome& outcome) {
-  const measure::Messages& messages = outcome.messages;
+void expect_balanced(const metrics::Outcome& outcome) {
+  const metrics::Messages& messages = outcome.messages;
   EXPECT_EQ(messages.sent, messages.delivered + messages.dropped + messages.failed + messages.in_flight);
   std::uint64_t sent = 0;
   std::uint64_t learnings = 0;
   for (const auto* versions : {&outcome.versions, &outcome.foreign})
-    for (const measure::VersionRecord& record : *versions) {
+    for (const metrics::VersionRecord& record : *versions) {
       sent += record.sent;
       learnings += record.learnings;
     }
@@ -96,4 +96,4 @@ void expect_balanced(const measure::Outcome& outcome) {
   EXPECT_GE(messages.delivered + messages.foreign, learnings);
 }
 
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

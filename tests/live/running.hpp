@@ -12,11 +12,11 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/observer.hpp"
-#include "measure/outcome.hpp"
+#include "gossip/engine/observer.hpp"
+#include "metrics/outcome.hpp"
 #include "scenario/scenario.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 
 /// The scenario that a TOML text says, of all that the live world can do.
 scenario::Scenario scenario_of(std::string_view toml);
@@ -44,13 +44,13 @@ class RunningCluster final : private engine::Observer {
   void wait_for_commit(Version version);
 
   /// Ends the run as interrupted. May be called once.
-  measure::Outcome stop();
+  metrics::Outcome stop();
 
   /// Waits for the end of the run. May be called once.
-  measure::Outcome outcome() { return outcome_.get(); }
+  metrics::Outcome outcome() { return outcome_.get(); }
 
  private:
-  measure::Outcome run_to_the_end();
+  metrics::Outcome run_to_the_end();
   void ready(const Ports& ports) override;
   void learned(Version version, Tick at, NodeId holders, bool commits) override;
   bool interrupted() override { return stopping_; }
@@ -65,10 +65,10 @@ class RunningCluster final : private engine::Observer {
   std::mutex mutex_;
   std::condition_variable changed_;
   std::set<Version> committed_;  // guarded by mutex_
-  std::future<measure::Outcome> outcome_;
+  std::future<metrics::Outcome> outcome_;
 };
 
 /// sent = delivered + dropped + failed + in_flight, and the versions' own accounts add up to the whole.
-void expect_balanced(const measure::Outcome& outcome);
+void expect_balanced(const metrics::Outcome& outcome);
 
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

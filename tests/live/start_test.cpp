@@ -11,12 +11,12 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "models/live/cluster.hpp"
+#include "http_nodes/cluster.hpp"
 #include "tests/live/running.hpp"
 #include "tests/support/build.hpp"
 #include "tests/support/socket.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 using testing::Descriptor;
@@ -109,11 +109,11 @@ TEST(Start, AThousandNodesRunInOneProcess) {
       "cluster.nodes = 1000\ngossip.interval = \"50ms\"\n"
       "publish = { versions = 1, interval = \"10ms\", deadline = \"1h\" }");
   engine::Observer observer;
-  const measure::Outcome outcome = run(scenario, observer);
-  EXPECT_EQ(outcome.versions.at(0).end, measure::End::committed);
+  const metrics::Outcome outcome = run(scenario, observer);
+  EXPECT_EQ(outcome.versions.at(0).end, metrics::End::committed);
   EXPECT_EQ(outcome.messages.delivered, 1000U * 5 * 3 + 3);
   expect_balanced(outcome);
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

@@ -7,13 +7,13 @@
 #include <map>
 #include <string>
 
-#include "models/live/cluster.hpp"
+#include "http_nodes/cluster.hpp"
 #include "tests/live/running.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
-using measure::End;
+using metrics::End;
 using Clock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
@@ -27,7 +27,7 @@ std::string delayed_by(const std::string& delay) {
          "\" }]";
 }
 
-measure::Outcome run_quietly(const std::string& toml) {
+metrics::Outcome run_quietly(const std::string& toml) {
   const scenario::Scenario scenario = scenario_of(toml);
   engine::Observer observer;
   return run(scenario, observer);
@@ -52,56 +52,56 @@ class Stopwatch final : public engine::Observer {
 TEST(Delay, NoMessageArrivesBeforeItsDelay) {
   const scenario::Scenario scenario = scenario_of(delayed_by("60ms"));
   Stopwatch stopwatch;
-  const measure::Outcome outcome = Cluster(scenario, stopwatch, ClockMode::wall).run();
+  const metrics::Outcome outcome = Cluster(scenario, stopwatch, ClockMode::wall).run();
   EXPECT_EQ(stopwatch.learnings, 50);
   // The delay counts from the instant at which the message was judged, just before `published` was told.
   EXPECT_GE(stopwatch.shortest, milliseconds(59));
-  for (const measure::VersionRecord& version : outcome.versions)
+  for (const metrics::VersionRecord& version : outcome.versions)
     EXPECT_GE(version.latency(), 60 * kMillisecond);
 }
 
 TEST(Delay, ARangeIsKeptFromBelow) {
-  const measure::Outcome outcome = run_quietly(delayed_by("20ms..50ms"));
+  const metrics::Outcome outcome = run_quietly(delayed_by("20ms..50ms"));
   EXPECT_EQ(outcome.messages.delivered, 50U);
-  for (const measure::VersionRecord& version : outcome.versions)
+  for (const metrics::VersionRecord& version : outcome.versions)
     EXPECT_GE(version.latency(), 20 * kMillisecond);
 }
 
 TEST(Delay, WhatAFaultHeldBackIsCounted) {
-  const measure::Outcome outcome = run_quietly(delayed_by("1ms"));
+  const metrics::Outcome outcome = run_quietly(delayed_by("1ms"));
   EXPECT_EQ(outcome.messages.delayed, 50U);
   EXPECT_EQ(outcome.faults.at(0).hit, 50U);
 }
 
 TEST(Delay, TheLatencyOfTheNetworkIsKeptButIsNoFault) {
-  const measure::Outcome outcome = run_quietly(std::string("network.latency = \"15ms..30ms\"\n") + kOneBatch);
-  for (const measure::VersionRecord& version : outcome.versions)
+  const metrics::Outcome outcome = run_quietly(std::string("network.latency = \"15ms..30ms\"\n") + kOneBatch);
+  for (const metrics::VersionRecord& version : outcome.versions)
     EXPECT_GE(version.latency(), 15 * kMillisecond);
   EXPECT_EQ(outcome.messages.delayed, 0U);
 }
 
 // The initiator tells one node, which tells all.
 TEST(Delay, TheLatencyOfAGroupIsThatOfMessagesBetweenItsNodes) {
-  const measure::Outcome outcome = run_quietly(
+  const metrics::Outcome outcome = run_quietly(
       "cluster.nodes = 5\ngossip = { fanout = 5, rounds = 1, first = \"at-once\" }\n"
       "publish = { versions = 5, interval = \"1ms\", fanout = 1 }\n"
       "network.group = [{ nodes = \"*\", latency = \"30ms..40ms\" }]");
-  for (const measure::VersionRecord& version : outcome.versions)
+  for (const metrics::VersionRecord& version : outcome.versions)
     EXPECT_GE(version.latency(), 30 * kMillisecond);
 }
 
 TEST(Delay, WhatIsHeldBackAtTheEndIsInFlight) {
-  const measure::Outcome outcome = run_quietly(
+  const metrics::Outcome outcome = run_quietly(
       "cluster.nodes = 5\ngossip = { fanout = 5, rounds = 0 }\n"
       "publish = { versions = 10, interval = \"10ms\", deadline = \"50ms\" }\n"
       "fault = [{ name = \"slow\", kind = \"delay\", delay = \"10h\" }]");
   EXPECT_EQ(outcome.messages.sent, 50U);
   EXPECT_EQ(outcome.messages.in_flight, 50U);
-  for (const measure::VersionRecord& version : outcome.versions) EXPECT_TRUE(version.never_entered());
+  for (const metrics::VersionRecord& version : outcome.versions) EXPECT_TRUE(version.never_entered());
 }
 
 TEST(Lag, IsMeasured) {
-  const measure::Outcome outcome = run_quietly(kOneBatch);
+  const metrics::Outcome outcome = run_quietly(kOneBatch);
   ASSERT_TRUE(outcome.lag.has_value());
   EXPECT_GE(outcome.lag->p50, 0);
   EXPECT_GE(outcome.lag->p99, outcome.lag->p50);
@@ -126,13 +126,13 @@ TEST(Lag, IsThatOfMessagesTooWhetherTheyArriveOrAreRefused) {
         "publish = { versions = 1, interval = \"10ms\", deadline = \"1h\", retry = false }\n" +
         std::string(fault));
     Burden burden;
-    const measure::Outcome outcome = run(scenario, burden);
+    const metrics::Outcome outcome = run(scenario, burden);
     EXPECT_GE(outcome.lag->p50, 50 * kMillisecond) << fault;
   }
 }
 
 TEST(Lag, IsNotTheDelayOfFaults) {
-  const measure::Outcome outcome = run_quietly(delayed_by("300ms"));
+  const metrics::Outcome outcome = run_quietly(delayed_by("300ms"));
   EXPECT_LT(outcome.lag->p50, 300 * kMillisecond);
 }
 
@@ -157,11 +157,11 @@ TEST(Interruption, LeavesVersionsOpenAndTheAccountBalanced) {
       "publish = { versions = 100000, interval = \"10ms\", deadline = \"10h\" }\n"
       "fault = [{ name = \"slow\", kind = \"delay\", delay = \"5ms..20ms\" }]");
   Interrupter interrupter(20);
-  const measure::Outcome outcome = run(scenario, interrupter);
+  const metrics::Outcome outcome = run(scenario, interrupter);
   EXPECT_TRUE(outcome.interrupted);
   EXPECT_GE(outcome.versions.size(), 20U);
   EXPECT_LT(outcome.versions.size(), 100'000U);
-  for (const measure::VersionRecord& version : outcome.versions) EXPECT_NE(version.end, End::lost);
+  for (const metrics::VersionRecord& version : outcome.versions) EXPECT_NE(version.end, End::lost);
   EXPECT_EQ(outcome.versions.back().end, End::open);
   expect_balanced(outcome);
   EXPECT_EQ(interrupter.last.sent, outcome.messages.sent);
@@ -173,7 +173,7 @@ TEST(Interruption, IsHeardWhileAMillionVersionsAreDueAtOnce) {
   const scenario::Scenario scenario =
       scenario_of("cluster.nodes = 3\npublish = { versions = 1000000, interval = \"0s\" }");
   Interrupter interrupter(1);
-  const measure::Outcome outcome = run(scenario, interrupter);
+  const metrics::Outcome outcome = run(scenario, interrupter);
   EXPECT_TRUE(outcome.interrupted);
   EXPECT_LT(outcome.versions.size(), 1'000'000U);
   expect_balanced(outcome);
@@ -184,10 +184,10 @@ TEST(Interruption, SettlesWhatWasPastItsDeadline) {
       "cluster.nodes = 3\ngossip = { rounds = 0, fanout = 1 }\n"
       "publish = { versions = 100000, interval = \"10ms\", deadline = \"1us\" }");
   Interrupter interrupter(20);
-  const measure::Outcome outcome = run(scenario, interrupter);
+  const metrics::Outcome outcome = run(scenario, interrupter);
   EXPECT_TRUE(outcome.interrupted);
-  for (const measure::VersionRecord& version : outcome.versions) EXPECT_EQ(version.end, End::lost);
+  for (const metrics::VersionRecord& version : outcome.versions) EXPECT_EQ(version.end, End::lost);
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

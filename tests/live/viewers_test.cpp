@@ -1,6 +1,6 @@
 // Browsers that watch a running cluster.
 
-#include "models/live/viewers.hpp"
+#include "http_nodes/viewers.hpp"
 
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
@@ -8,12 +8,12 @@
 
 #include <string>
 
-#include "models/live/http.hpp"
-#include "models/live/listener.hpp"
-#include "models/live/loop.hpp"
+#include "http_nodes/http.hpp"
+#include "http_nodes/listener.hpp"
+#include "http_nodes/loop.hpp"
 #include "tests/support/socket.hpp"
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 /// A browser that reads only when it is told to.
@@ -74,4 +74,4 @@ TEST(Viewers, ABrowserThatDoesNotReadIsCutOff) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

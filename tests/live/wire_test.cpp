@@ -1,4 +1,4 @@
-#include "engine/wire/body.hpp"
+#include "gossip/wire/body.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace hearsay::live {
+namespace hearsay::http_nodes {
 namespace {
 
 using ::testing::ElementsAre;
@@ -175,4 +175,4 @@ TEST(Wire, EntriesThatAreNoneAreRefused) {
 }
 
 }  // namespace
-}  // namespace hearsay::live
+}  // namespace hearsay::http_nodes

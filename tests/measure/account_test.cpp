@@ -4,10 +4,10 @@
 #include <gtest/gtest.h>
 
 #include "base/check.hpp"
-#include "measure/ledger.hpp"
+#include "metrics/commit_counter.hpp"
 #include "tests/support/batches.hpp"
 
-namespace hearsay::measure {
+namespace hearsay::metrics {
 namespace {
 
 constexpr Fate kFirstFault = 1;
@@ -179,4 +179,4 @@ TEST(Account, OnlyALostVersionIsExplained) {
 }
 
 }  // namespace
-}  // namespace hearsay::measure
+}  // namespace hearsay::metrics

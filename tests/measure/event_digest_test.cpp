@@ -1,4 +1,4 @@
-#include "measure/event_digest.hpp"
+#include "metrics/event_digest.hpp"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace hearsay::measure {
+namespace hearsay::metrics {
 namespace {
 
 std::string digest_of(const std::vector<Event>& events) {
@@ -57,4 +57,4 @@ TEST(EventDigest, EveryPartOfAnEventChangesIt) {
 }
 
 }  // namespace
-}  // namespace hearsay::measure
+}  // namespace hearsay::metrics

@@ -1,4 +1,4 @@
-#include "measure/lag_meter.hpp"
+#include "metrics/lag_meter.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <vector>
 
-namespace hearsay::measure {
+namespace hearsay::metrics {
 namespace {
 
 Lag lag_of(const std::vector<Duration>& lates) {
@@ -70,4 +70,4 @@ RC_GTEST_PROP(LagMeter, IsNeverTooLowAndHardlyTooHigh, ()) {
 }
 
 }  // namespace
-}  // namespace hearsay::measure
+}  // namespace hearsay::metrics

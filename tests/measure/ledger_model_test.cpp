@@ -6,9 +6,9 @@
 #include <set>
 #include <vector>
 
-#include "measure/ledger.hpp"
+#include "metrics/commit_counter.hpp"
 
-namespace hearsay::measure {
+namespace hearsay::metrics {
 namespace {
 
 constexpr NodeId kNodes = 4;
@@ -169,4 +169,4 @@ RC_GTEST_PROP(Ledger, CoverageOfReleasedVersionsFollowsTheNodesToTheEnd, ()) {
 }
 
 }  // namespace
-}  // namespace hearsay::measure
+}  // namespace hearsay::metrics

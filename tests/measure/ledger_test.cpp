@@ -1,12 +1,12 @@
 // The commit counter.
 
-#include "measure/ledger.hpp"
+#include "metrics/commit_counter.hpp"
 
 #include <gtest/gtest.h>
 
 #include "base/check.hpp"
 
-namespace hearsay::measure {
+namespace hearsay::metrics {
 namespace {
 
 constexpr Duration kDeadline = 1000;
@@ -243,4 +243,4 @@ TEST(Ledger, ToldWhatCannotBeItSaysSo) {
 }
 
 }  // namespace
-}  // namespace hearsay::measure
+}  // namespace hearsay::metrics

@@ -1,4 +1,4 @@
-#include "measure/misses.hpp"
+#include "metrics/misses.hpp"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include <tuple>
 #include <vector>
 
-namespace hearsay::measure {
+namespace hearsay::metrics {
 namespace {
 
 using Told = std::tuple<NodeId, Life, Fate>;
@@ -33,4 +33,4 @@ TEST(Misses, AreToldAsTheyWereAdded) {
 }
 
 }  // namespace
-}  // namespace hearsay::measure
+}  // namespace hearsay::metrics

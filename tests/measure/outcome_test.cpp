@@ -1,4 +1,4 @@
-#include "measure/outcome.hpp"
+#include "metrics/outcome.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -7,7 +7,7 @@
 
 #include "base/check.hpp"
 
-namespace hearsay::measure {
+namespace hearsay::metrics {
 namespace {
 
 VersionRecord version(End end, std::uint32_t holding, Duration latency = 0) {
@@ -244,4 +244,4 @@ TEST(Merge, OnlySingleRunsOfOneScenario) {
 }
 
 }  // namespace
-}  // namespace hearsay::measure
+}  // namespace hearsay::metrics

@@ -1,13 +1,13 @@
 // Recovery: from when the faults healed until all nodes that are up hold the versions that faults may have
 // delayed.
 
-#include "measure/recovery.hpp"
+#include "metrics/recovery.hpp"
 
 #include <gtest/gtest.h>
 
-#include "measure/ledger.hpp"
+#include "metrics/commit_counter.hpp"
 
-namespace hearsay::measure {
+namespace hearsay::metrics {
 namespace {
 
 /// Three nodes; version 1 is published at 0, version 2 at 100.
@@ -215,4 +215,4 @@ TEST(Recovery, OfMergedRunsTheWorstCounts) {
 }
 
 }  // namespace
-}  // namespace hearsay::measure
+}  // namespace hearsay::metrics

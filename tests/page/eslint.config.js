@@ -3,7 +3,7 @@ import globals from 'globals';
 
 export default [
   js.configs.recommended,
-  { files: ['**/src/results/page/*.js'], languageOptions: { globals: globals.browser } },
+  { files: ['**/src/report/page/*.js'], languageOptions: { globals: globals.browser } },
   { files: ['**/tests/page/*.js'], languageOptions: { globals: { ...globals.node, ...globals.browser } } },
   {
     rules: {

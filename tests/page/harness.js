@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { deflateSync } from 'node:zlib';
 
-const PAGE = new URL('../../src/results/page/', import.meta.url);
+const PAGE = new URL('../../src/report/page/', import.meta.url);
 const FIXTURES = new URL('recordings/', import.meta.url);
 
 /**

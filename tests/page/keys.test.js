@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { groupsAt, keysOf, lifeOfKey, servedSentence } from '../../src/results/page/keys.js';
+import { groupsAt, keysOf, lifeOfKey, servedSentence } from '../../src/report/page/keys.js';
 import { run, version } from './made.js';
 
 /** @param {number} time @param {string | null} value */

@@ -1,6 +1,6 @@
 // Small recordings made by hand: a cluster of four nodes, ten ticks of 10 ms each, and the changes of a test.
 
-import { runOf } from '../../src/results/page/recording.js';
+import { runOf } from '../../src/report/page/recording.js';
 
 /**
  * @param {Partial<Recording>} [changes]

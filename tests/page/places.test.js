@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { areApart, bordersOf, placesOf } from '../../src/results/page/places.js';
+import { areApart, bordersOf, placesOf } from '../../src/report/page/places.js';
 import { fault, run, version } from './made.js';
 
 const NODES = 24;

@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { spellsOf, wrongAt } from '../../src/results/page/spells.js';
-import { plotOf } from '../../src/results/page/plot.js';
-import { runOf } from '../../src/results/page/recording.js';
-import { gist } from '../../src/results/page/text.js';
-import { journalOf } from '../../src/results/page/traffic.js';
+import { spellsOf, wrongAt } from '../../src/report/page/spells.js';
+import { plotOf } from '../../src/report/page/plot.js';
+import { runOf } from '../../src/report/page/recording.js';
+import { gist } from '../../src/report/page/text.js';
+import { journalOf } from '../../src/report/page/traffic.js';
 import { finding, run, talk } from './made.js';
 
 const WRITE = { at: 100, from: 4, to: 0, type: 'broadcast' };

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nodesOff } from '../../src/results/page/recording.js';
+import { nodesOff } from '../../src/report/page/recording.js';
 import { run, version } from './made.js';
 
 /**

@@ -1,6 +1,6 @@
 // The data of a page must agree with what the run measured.
 
-#include "results/page/recording.hpp"
+#include "report/page/recording.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -12,14 +12,14 @@
 #include <set>
 #include <string>
 
-#include "engine/protocol/protocols.hpp"
 #include "faults/kinds.hpp"
-#include "measure/journal.hpp"
-#include "models/sim/simulation.hpp"
-#include "results/page/feed.hpp"
-#include "results/page/file.hpp"
-#include "results/page/traffic.hpp"
+#include "gossip/protocol/protocols.hpp"
+#include "metrics/journal.hpp"
+#include "report/page/feed.hpp"
+#include "report/page/file.hpp"
+#include "report/page/traffic.hpp"
 #include "scenario/reader.hpp"
+#include "sim/simulation.hpp"
 
 namespace hearsay::page {
 namespace {
@@ -46,7 +46,7 @@ struct Shown {
   }
 
   scenario::Scenario scenario;
-  measure::Outcome outcome;
+  metrics::Outcome outcome;
   Json recording;
 };
 
@@ -96,9 +96,9 @@ TEST(Recording, HasEveryVersionAsTheRunEndedIt) {
   ASSERT_EQ(shown.recording["versions"].size(), 30U);
   for (std::size_t i = 0; i < 30; ++i) {
     const Json& version = shown.recording["versions"][i];
-    const measure::VersionRecord& record = shown.outcome.versions[i];
+    const metrics::VersionRecord& record = shown.outcome.versions[i];
     const auto learned = version["learned"].get<std::vector<Tick>>();
-    EXPECT_EQ(version["end"], record.end == measure::End::lost ? "lost" : "committed");
+    EXPECT_EQ(version["end"], record.end == metrics::End::lost ? "lost" : "committed");
     EXPECT_EQ(20 - std::ranges::count(learned, -1), record.holding);
     const Tick last = std::ranges::max(learned);
     EXPECT_EQ(last, (record.last_learned - record.published) / shown.recording["tick_us"].get<Tick>());
@@ -108,7 +108,7 @@ TEST(Recording, HasEveryVersionAsTheRunEndedIt) {
 TEST(Recording, HasTheQuantilesOfCommitLatency) {
   const Shown shown(split(20));
   const Json& quantiles = shown.recording["commit_latency_us"];
-  EXPECT_EQ(quantiles["p50"], measure::latency(measure::summarize(shown.outcome), 0.5).value_or(-1));
+  EXPECT_EQ(quantiles["p50"], metrics::latency(metrics::summarize(shown.outcome), 0.5).value_or(-1));
   EXPECT_TRUE(quantiles["p99"].is_null()) << "it falls on a lost version";
   EXPECT_EQ(shown.recording["runs"], 1);
 }
@@ -121,7 +121,7 @@ TEST(Recording, CountsTheMessagesThatWouldHaveSavedAVersion) {
     std::uint64_t lost = 0;
     for (std::size_t i = 0; i < 30; ++i) {
       const auto taken = taken_in_vain(shown.recording["versions"][i]);
-      for (const measure::Taken& by : shown.outcome.versions[i].taken) {
+      for (const metrics::Taken& by : shown.outcome.versions[i].taken) {
         EXPECT_EQ(taken.at(by.fault), by.messages);
         ++lost;
       }
@@ -197,10 +197,10 @@ keys = 60
 )");
   engine::Observer nobody;
   Recorder recorder(nobody, 5);
-  const measure::Outcome outcome = sim::run(scenario, recorder);
+  const metrics::Outcome outcome = sim::run(scenario, recorder);
   Feed feed(scenario, recorder, true);
   std::map<std::string, Version> last;
-  for (const measure::VersionRecord& record : outcome.versions) {
+  for (const metrics::VersionRecord& record : outcome.versions) {
     EXPECT_TRUE(feed.has_news(record, true, record.published));
     EXPECT_FALSE(feed.has_news(record, true, record.published + kMinute)) << "nothing happened since";
     last[record.write->entries[0].key] = record.version;
@@ -227,10 +227,10 @@ restart_after = "100ms"
 )");
   engine::Observer nobody;
   Recorder recorder(nobody, 5);
-  const measure::Outcome outcome = sim::run(scenario, recorder);
+  const metrics::Outcome outcome = sim::run(scenario, recorder);
   Feed feed(scenario, recorder, true);
   feed.has_news(outcome.versions[0], true, kMinute);
-  measure::Evidence evidence;
+  metrics::Evidence evidence;
   const Feed::Now now = {.at = kMinute, .evidence = {evidence}};
   EXPECT_EQ(Json::parse(feed.status(now))["wiped"], Json::parse("[[1500000, 2]]"));
   EXPECT_EQ(Json::parse(feed.recording(now))["node_events"], Json::parse(R"([[1500000, 2, "wiped"]])"));
@@ -242,14 +242,14 @@ TEST(Feed, ShowsAVersionBeforeItSettles) {
       read("cluster.nodes = 5\npublish = { versions = 5, interval = \"1s\" }\n");
   engine::Observer nobody;
   Recorder recorder(nobody, 5);
-  const measure::Outcome outcome = sim::run(scenario, recorder);
+  const metrics::Outcome outcome = sim::run(scenario, recorder);
   Feed feed(scenario, recorder, true);
   const Json open = Json::parse(feed.status({}))["open"];
   EXPECT_EQ(open["version"], 5);
   EXPECT_EQ(open["published_us"], outcome.versions[4].published);
   EXPECT_FALSE(feed.has_news(outcome.versions[4], false, 0));
   EXPECT_EQ(Json::parse(feed.status({}))["open"]["committed_us"], outcome.versions[4].committed);
-  for (const measure::VersionRecord& record : outcome.versions) feed.has_news(record, true, kMinute);
+  for (const metrics::VersionRecord& record : outcome.versions) feed.has_news(record, true, kMinute);
   EXPECT_TRUE(Json::parse(feed.status({}))["open"].is_null());
 }
 
@@ -259,19 +259,19 @@ TEST(Feed, HasNoNewsOfWhatItForgot) {
       read("cluster.nodes = 5\npublish = { versions = 400, entries = 1, keys = 1 }\n");
   engine::Observer nobody;
   Recorder recorder(nobody, 5);
-  const measure::Outcome outcome = sim::run(scenario, recorder);
+  const metrics::Outcome outcome = sim::run(scenario, recorder);
   Feed feed(scenario, recorder, true);
   for (auto record = outcome.versions.rbegin(); record != outcome.versions.rend(); ++record)
     if (feed.has_news(*record, true, record->published)) {
       EXPECT_TRUE(Json::parse(feed.version(*record)).contains("version"));
     }
-  for (const measure::VersionRecord& record : outcome.versions) feed.has_news(record, true, kHour);
+  for (const metrics::VersionRecord& record : outcome.versions) feed.has_news(record, true, kHour);
   EXPECT_EQ(Json::parse(feed.recording({}))["versions"].size(), 100U);
 }
 
 TEST(Recording, ShowsANodeAsDownOnlyWhileItsProgramDoesNotRun) {
   Shown shown("cluster.nodes = 4\n");
-  shown.outcome.programs.emplace().journal = std::make_shared<measure::Journal>(measure::Journal{
+  shown.outcome.programs.emplace().journal = std::make_shared<metrics::Journal>(metrics::Journal{
       .lives = {{0, -9, -5}, {1, -9, -5, 10}, {2, -9, -5, 20}, {2, 20, 20}, {1, 30, 70}, {3, 40, 40}}});
   engine::Observer nobody;
   const Json recording =
@@ -283,9 +283,9 @@ TEST(Recording, ShowsANodeAsDownOnlyWhileItsProgramDoesNotRun) {
 }
 
 /// The traffic of a simulated run, as if programs had written this journal in it.
-Json traffic_with(const std::string& scenario, measure::Journal journal) {
+Json traffic_with(const std::string& scenario, metrics::Journal journal) {
   Shown shown(scenario);
-  shown.outcome.programs.emplace().journal = std::make_shared<measure::Journal>(std::move(journal));
+  shown.outcome.programs.emplace().journal = std::make_shared<metrics::Journal>(std::move(journal));
   engine::Observer nobody;
   return Json::parse(traffic_of(shown.scenario, shown.outcome, Recorder(nobody, 5)).dump());
 }
@@ -297,7 +297,7 @@ TEST(Traffic, HasALineOfJsonWithoutItsTime) {
 }
 
 TEST(Traffic, HasEachMessageWithAnyBytes) {
-  using End = measure::Journal::Message::End;
+  using End = metrics::Journal::Message::End;
   const Json traffic =
       traffic_with("cluster.nodes = 2\n",
                    {.messages = {{.from = "c1", .to = "n1", .sent = -5, .type = "a", .body = "\x01\x80\xff"},

@@ -10,8 +10,8 @@ import {
   momentSentence,
   summary,
   verdictSentence,
-} from '../../src/results/page/sentences.js';
-import { storyOf } from '../../src/results/page/story.js';
+} from '../../src/report/page/sentences.js';
+import { storyOf } from '../../src/report/page/story.js';
 import { fault, losses, run, version } from './made.js';
 
 const ALL = [1, 2, 3, 4];

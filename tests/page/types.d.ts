@@ -1,4 +1,4 @@
-// What the modules of src/results/page hand to each other. The type checker reads this file, and nobody else.
+// What the modules of src/report/page hand to each other. The type checker reads this file, and nobody else.
 
 /** A run, as the program writes it. All times end in `_us`, or are ticks. */
 interface Recording {

@@ -1,6 +1,6 @@
 // What counts as worse.
 
-#include "results/regression/decide.hpp"
+#include "regression/decide.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,8 +8,8 @@
 #include <functional>
 #include <random>
 
-#include "results/regression/differences.hpp"
-#include "results/regression/old_samples.hpp"
+#include "regression/differences.hpp"
+#include "regression/old_samples.hpp"
 #include "tests/regression/sides.hpp"
 
 namespace hearsay::regression {
@@ -22,25 +22,25 @@ constexpr std::uint32_t kRuns = 200;
 constexpr double kAlarm = 1e-5;
 
 /// Runs of 10 versions each, which `shape` may change run by run.
-measure::Outcome runs(const std::function<void(std::uint32_t run, measure::Outcome&)>& shape = {},
+metrics::Outcome runs(const std::function<void(std::uint32_t run, metrics::Outcome&)>& shape = {},
                       std::uint32_t count = kRuns) {
-  measure::Outcome all;
+  metrics::Outcome all;
   for (std::uint32_t run = 0; run < count; ++run) {
-    measure::Outcome one = outcome_of(0, 0);
+    metrics::Outcome one = outcome_of(0, 0);
     one.seed = 1;
     for (int i = 0; i < 10; ++i) {
       one.versions.push_back(committed_after(kSecond + i * 100 * kMillisecond));
       one.versions.back().sent = 100;
     }
     if (shape) shape(run, one);
-    for (const measure::VersionRecord& version : one.versions) one.messages.sent += version.sent;
+    for (const metrics::VersionRecord& version : one.versions) one.messages.sent += version.sent;
     one.facts = facts_of(expecting({"lost == 0"}), one);
-    run == 0 ? void(all = one) : measure::merge(all, std::move(one));
+    run == 0 ? void(all = one) : metrics::merge(all, std::move(one));
   }
   return all;
 }
 
-std::vector<std::string> worse(const measure::Outcome& before, const measure::Outcome& now) {
+std::vector<std::string> worse(const metrics::Outcome& before, const metrics::Outcome& now) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
   std::vector<std::string> all;
   for (const Change& change : changes(samples_of(scenario, before), scenario, now, kAlarm))
@@ -48,29 +48,29 @@ std::vector<std::string> worse(const measure::Outcome& before, const measure::Ou
   return all;
 }
 
-void lose(measure::VersionRecord& version) {
-  version.end = measure::End::lost;
+void lose(metrics::VersionRecord& version) {
+  version.end = metrics::End::lost;
   version.committed = kNever;
   version.holding = 9;
 }
 
 auto slower_by(double factor) {
-  return [factor](std::uint32_t, measure::Outcome& run) {
-    for (measure::VersionRecord& version : run.versions)
+  return [factor](std::uint32_t, metrics::Outcome& run) {
+    for (metrics::VersionRecord& version : run.versions)
       version.committed = static_cast<Tick>(static_cast<double>(version.committed) * factor);
   };
 }
 
 auto sends(std::uint64_t messages) {
-  return [messages](std::uint32_t, measure::Outcome& run) {
-    for (measure::VersionRecord& version : run.versions) version.sent = messages;
+  return [messages](std::uint32_t, metrics::Outcome& run) {
+    for (metrics::VersionRecord& version : run.versions) version.sent = messages;
   };
 }
 
 TEST(Change, NothingIsWorseWhereNothingChanged) { EXPECT_THAT(worse(runs(), runs()), IsEmpty()); }
 
 TEST(Change, FewerRunsAreShownBesideTheSameRunsOfTheBaseline) {
-  const auto late_loss = [](std::uint32_t run, measure::Outcome& one) {
+  const auto late_loss = [](std::uint32_t run, metrics::Outcome& one) {
     if (run == kRuns - 1) lose(one.versions.front());
   };
   const scenario::Scenario scenario = expecting({"lost == 0"});
@@ -85,13 +85,13 @@ TEST(Change, FewerRunsAreShownBesideTheSameRunsOfTheBaseline) {
 // changes.
 TEST(Change, AsManyAreCountedAsAreJudged) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
-  const measure::Outcome outcome = runs();
+  const metrics::Outcome outcome = runs();
   const Samples before = samples_of(scenario, outcome);
   EXPECT_EQ(parts_of_error(before, outcome), changes(before, scenario, outcome, kAlarm).size());
 }
 
 TEST(Change, LossesAreFoundAndTheirAbsenceIsNoRegression) {
-  const measure::Outcome lossy = runs([](std::uint32_t run, measure::Outcome& one) {
+  const metrics::Outcome lossy = runs([](std::uint32_t run, metrics::Outcome& one) {
     if (run % 5 == 0) lose(one.versions[run % 10]);
   });
   EXPECT_THAT(worse(runs(), lossy),
@@ -99,14 +99,14 @@ TEST(Change, LossesAreFoundAndTheirAbsenceIsNoRegression) {
   EXPECT_THAT(worse(lossy, runs()), IsEmpty());
 }
 
-Change change_of(const std::string& subject, const measure::Outcome& before, const measure::Outcome& now) {
+Change change_of(const std::string& subject, const metrics::Outcome& before, const metrics::Outcome& now) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
   const std::vector<Change> all = changes(samples_of(scenario, before), scenario, now, kAlarm);
   return *std::ranges::find(all, subject, &Change::subject);
 }
 
 TEST(Change, AStormInFewRunsIsNoPass_AndItsAdviceDecides) {
-  const auto storms = [](std::uint32_t run, measure::Outcome& one) {
+  const auto storms = [](std::uint32_t run, metrics::Outcome& one) {
     if (run % 25 == 7) sends(5'000 + run)(run, one);
   };
   const Change few = change_of("messages.sent", runs({}, 50), runs(storms, 50));
@@ -118,8 +118,8 @@ TEST(Change, AStormInFewRunsIsNoPass_AndItsAdviceDecides) {
 }
 
 TEST(Change, ATailOfFewRunsIsNoPass) {
-  const measure::Outcome slow = runs(
-      [](std::uint32_t run, measure::Outcome& one) {
+  const metrics::Outcome slow = runs(
+      [](std::uint32_t run, metrics::Outcome& one) {
         if (run % 25 == 0) slower_by(10)(run, one);
       },
       50);
@@ -129,7 +129,7 @@ TEST(Change, ATailOfFewRunsIsNoPass) {
 
 TEST(Change, AGainExcusesThreeTimesTheTraffic_AndMoreOnlyInProportion) {
   const auto is_worse = [](double latency, std::uint64_t messages) {
-    return change_of("messages.sent", runs(), runs([=](std::uint32_t run, measure::Outcome& one) {
+    return change_of("messages.sent", runs(), runs([=](std::uint32_t run, metrics::Outcome& one) {
                        slower_by(latency)(run, one);
                        sends(messages)(run, one);
                      }))
@@ -143,7 +143,7 @@ TEST(Change, AGainExcusesThreeTimesTheTraffic_AndMoreOnlyInProportion) {
 
 // In each second run, no node acknowledged one of the versions. So there is no record of that version.
 TEST(Change, VersionsWithoutARecordAreNoLosses) {
-  const auto some = [](std::uint32_t run, measure::Outcome& one) {
+  const auto some = [](std::uint32_t run, metrics::Outcome& one) {
     if (run % 2 == 0) one.versions.pop_back();
   };
   scenario::Scenario scenario = expecting({"lost == 0"});
@@ -164,7 +164,7 @@ TEST(Change, ATenthOfLatencyIsAllowed) {
 
 // An expectation that held exactly at its bound held.
 TEST(Change, AnExpectationHeldWhereItsBoundWasMet) {
-  const measure::Outcome outcome = runs([](std::uint32_t, measure::Outcome& one) { lose(one.versions[3]); });
+  const metrics::Outcome outcome = runs([](std::uint32_t, metrics::Outcome& one) { lose(one.versions[3]); });
   const auto held_before = [&](const char* that) {
     const scenario::Scenario scenario = expecting({that});
     return held(samples_of(scenario, outcome), scenario.expectations[0]);
@@ -177,14 +177,14 @@ TEST(Change, MoreMessagesAreWorseOnlyIfTheyReachNoMore) {
   EXPECT_THAT(worse(runs(), runs(sends(110))), ElementsAre("messages.sent"));
   EXPECT_THAT(worse(runs(), runs(sends(101))), IsEmpty()) << "one in a hundred does not matter";
   EXPECT_THAT(worse(runs(sends(110)), runs()), IsEmpty());
-  const measure::Outcome lossy = runs([](std::uint32_t, measure::Outcome& one) { lose(one.versions[3]); });
+  const metrics::Outcome lossy = runs([](std::uint32_t, metrics::Outcome& one) { lose(one.versions[3]); });
   EXPECT_THAT(worse(lossy, runs(sends(200))), IsEmpty()) << "they led to more commits";
 }
 
 // Most runs commit everything before and after.
 TEST(Change, MoreMessagesThatSaveAFewVersionsAreATrade) {
   const auto losing_in_one_of = [](std::uint32_t some) {
-    return runs([some](std::uint32_t run, measure::Outcome& one) {
+    return runs([some](std::uint32_t run, metrics::Outcome& one) {
       if (run % some == 0) lose(one.versions.back());
     });
   };
@@ -195,8 +195,8 @@ TEST(Change, MoreMessagesThatSaveAFewVersionsAreATrade) {
 
 TEST(Change, MoreMessagesThatSpeedUpTheSlowestAreATradeIfThatMatters) {
   const auto none_slower_than = [](std::size_t slowest) {
-    return runs([slowest](std::uint32_t, measure::Outcome& one) {
-      for (measure::VersionRecord& version : one.versions) {
+    return runs([slowest](std::uint32_t, metrics::Outcome& one) {
+      for (metrics::VersionRecord& version : one.versions) {
         version.committed = std::min(version.committed, one.versions[slowest].committed);
         version.sent = 120;
       }
@@ -209,8 +209,8 @@ TEST(Change, MoreMessagesThatSpeedUpTheSlowestAreATradeIfThatMatters) {
 // Forty versions in 80,000 are a sure gain, but only 0.05 points.
 TEST(Change, ASureButTinyGainDoesNotExcuseMoreMessages) {
   constexpr std::uint32_t kMany = 8'000;
-  const measure::Outcome before = runs(
-      [](std::uint32_t run, measure::Outcome& one) {
+  const metrics::Outcome before = runs(
+      [](std::uint32_t run, metrics::Outcome& one) {
         if (run % 200 == 0) lose(one.versions.back());
       },
       kMany);
@@ -223,8 +223,8 @@ TEST(Change, ChanceIsNoGainThatWouldExcuseMoreMessages) {
   std::exponential_distribution<double> seconds(1);
   const auto late_by_chance = [&](std::uint64_t messages) {
     return runs(
-        [&](std::uint32_t, measure::Outcome& one) {
-          for (measure::VersionRecord& version : one.versions) {
+        [&](std::uint32_t, metrics::Outcome& one) {
+          for (metrics::VersionRecord& version : one.versions) {
             version = committed_after(static_cast<Tick>(1e6 * seconds(random)));
             version.sent = messages;
           }
@@ -240,7 +240,7 @@ TEST(Change, ChanceIsNoGainThatWouldExcuseMoreMessages) {
 // A program may refuse what its clients write. Then no node has to hold it, but that is no progress.
 TEST(Change, FewerAcknowledgedVersionsAreWorse) {
   const auto acknowledging = [](std::size_t versions) {
-    return runs([versions](std::uint32_t, measure::Outcome& one) {
+    return runs([versions](std::uint32_t, metrics::Outcome& one) {
       one.versions.assign(versions, committed_after(kSecond));
       one.programs.emplace();
     });
@@ -264,7 +264,7 @@ TEST(Change, FewerAcknowledgedVersionsAreWorse) {
 TEST(Change, ARegressionNamesTheRunThatShowsItMost) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
   const Samples before = samples_of(scenario, runs());
-  const measure::Outcome lossy = runs([](std::uint32_t run, measure::Outcome& one) {
+  const metrics::Outcome lossy = runs([](std::uint32_t run, metrics::Outcome& one) {
     for (std::uint32_t i = 0; i < (run == 42 ? 5U : 1U); ++i) lose(one.versions[i]);
   });
   const std::vector<Change> all = changes(before, scenario, lossy, kAlarm);
@@ -279,7 +279,7 @@ TEST(Change, ARegressionNamesTheRunThatShowsItMost) {
 /// Of `count` runs, the first `worse` lose a version.
 Change commits_of(std::uint32_t count, std::uint32_t worse) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
-  const auto shape = [worse](std::uint32_t run, measure::Outcome& one) {
+  const auto shape = [worse](std::uint32_t run, metrics::Outcome& one) {
     if (run < worse) lose(one.versions[0]);
   };
   return changes(samples_of(scenario, runs({}, count)), scenario, runs(shape, count), kAlarm).front();
@@ -304,10 +304,10 @@ TEST(Change, WhatMattersAndIsNotSureEnoughIsNotSureYet) {
 
 TEST(Change, WhatALateMachineMayHaveCostIsNotSure) {
   const scenario::Scenario scenario = expecting({"lost == 0"});
-  measure::Outcome late = runs([](std::uint32_t, measure::Outcome& one) { lose(one.versions[3]); });
+  metrics::Outcome late = runs([](std::uint32_t, metrics::Outcome& one) { lose(one.versions[3]); });
   EXPECT_TRUE(changes(samples_of(scenario, runs()), scenario, late, kAlarm).front().is_worse());
-  late.lag = measure::Lag{.max = kSecond};
-  for (measure::VersionRecord& version : late.versions) version.unsure = version.end == measure::End::lost;
+  late.lag = metrics::Lag{.max = kSecond};
+  for (metrics::VersionRecord& version : late.versions) version.unsure = version.end == metrics::End::lost;
   const Change change = changes(samples_of(scenario, runs()), scenario, late, kAlarm).front();
   EXPECT_FALSE(change.is_worse());
   EXPECT_TRUE(change.is_undecided());

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "programs/checks/kinds.hpp"
+#include "checks/kinds.hpp"
 #include "tests/checks/written.hpp"
 #include "tests/regression/sides.hpp"
 
@@ -13,15 +13,15 @@ namespace {
 
 using Tallied = std::map<std::string, std::int64_t>;
 
-measure::Outcome runs_with(const Tallied& figures, const scenario::Scenario& scenario = expecting({}),
+metrics::Outcome runs_with(const Tallied& figures, const scenario::Scenario& scenario = expecting({}),
                            int count = 24) {
-  measure::Outcome one = outcome_of(10, 0);
-  measure::Programs& found = one.programs.emplace();
+  metrics::Outcome one = outcome_of(10, 0);
+  metrics::Programs& found = one.programs.emplace();
   found.figures.resize(1);
   for (const auto& [name, value] : figures) found.measure(name).add(value);
   one.facts = facts_of(scenario, one);
-  measure::Outcome all = one;
-  for (int run = 1; run < count; ++run) measure::merge(all, measure::Outcome(one));
+  metrics::Outcome all = one;
+  for (int run = 1; run < count; ++run) metrics::merge(all, metrics::Outcome(one));
   return all;
 }
 
@@ -154,7 +154,7 @@ Tallied figures_with(SlowTimer timer, bool has_ages = false, bool restarts = fal
         run.add(history::Message{second * kSecond, node, 0, history::Message::What::sent});
   }
   Tallied all;
-  const measure::Programs found = run.end(70 * kSecond);
+  const metrics::Programs found = run.end(70 * kSecond);
   for (const auto& [name, tally] : found.figures.front()) all[name] = tally.sum;
   return all;
 }

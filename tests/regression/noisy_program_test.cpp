@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "results/regression/decide.hpp"
+#include "regression/decide.hpp"
 #include "tests/regression/sides.hpp"
 
 namespace hearsay::regression {
@@ -18,21 +18,21 @@ namespace {
 class NoisyProgram : public ::testing::Test {
  protected:
   /// Each run commits nine versions, and loses one.
-  static measure::Outcome thirty_runs(const std::function<void(measure::Programs& found)>& measure_run) {
-    measure::Outcome all;
+  static metrics::Outcome thirty_runs(const std::function<void(metrics::Programs& found)>& measure_run) {
+    metrics::Outcome all;
     for (int run = 0; run < 30; ++run) {
-      measure::Outcome one = outcome_of(9, 1);
-      measure::Programs& found = one.programs.emplace();
+      metrics::Outcome one = outcome_of(9, 1);
+      metrics::Programs& found = one.programs.emplace();
       found.add("missing", {.flaw = {"not-retried"}, .version = 10});
       found.measure("missing").add(1);
       measure_run(found);
-      run == 0 ? void(all = one) : measure::merge(all, std::move(one));
+      run == 0 ? void(all = one) : metrics::merge(all, std::move(one));
     }
     return all;
   }
 
   /// Returns what is worse, or may be.
-  static std::vector<std::string> complaints(const measure::Outcome& before, const measure::Outcome& now) {
+  static std::vector<std::string> complaints(const metrics::Outcome& before, const metrics::Outcome& now) {
     std::vector<std::string> all;
     for (const Change& change : changes(samples_of(expecting({}), before), expecting({}), now, 1e-5))
       if (change.is_worse() || change.is_undecided())
@@ -43,20 +43,20 @@ class NoisyProgram : public ::testing::Test {
 
 TEST_F(NoisyProgram, PassesIfItOnlyDrawsOtherRandomNumbers) {
   std::mt19937 random(1);  // NOLINT(bugprone-random-generator-seed): the test must repeat
-  const auto noisy = [&random](measure::Programs& found) {
+  const auto noisy = [&random](metrics::Programs& found) {
     const std::int64_t of_timer = random() % 2 == 0 ? 3 : 1;
     const std::int64_t of_padding = random() % 3 == 0 ? 4 : 1;
     found.measure("bytes").add(100'000 * of_timer * of_padding);
   };
-  const measure::Outcome before = thirty_runs(noisy);
+  const metrics::Outcome before = thirty_runs(noisy);
   for (int release = 0; release < 5; ++release)
     EXPECT_THAT(complaints(before, thirty_runs(noisy)), ::testing::IsEmpty()) << release;
 }
 
 TEST_F(NoisyProgram, IsWorseIfItFallsMuteBesideALossThatItAlwaysHad) {
-  const measure::Outcome before =
-      thirty_runs([](measure::Programs& found) { found.measure("undelivered").add(0); });
-  const measure::Outcome mute = thirty_runs([](measure::Programs& found) {
+  const metrics::Outcome before =
+      thirty_runs([](metrics::Programs& found) { found.measure("undelivered").add(0); });
+  const metrics::Outcome mute = thirty_runs([](metrics::Programs& found) {
     found.add("undelivered", {.flaw = {"never-delivers"}});
     found.measure("undelivered").add(1);
   });

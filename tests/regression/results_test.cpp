@@ -1,32 +1,32 @@
 // `check` sees every result of a run get worse.
 
-#include "results/regression/decide.hpp"
+#include "regression/decide.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <functional>
 
-#include "programs/checks/kinds.hpp"
+#include "checks/kinds.hpp"
 #include "tests/regression/sides.hpp"
 
 namespace hearsay::regression {
 namespace {
 
-using Shown = std::function<void(std::uint32_t run, measure::Programs& found)>;
+using Shown = std::function<void(std::uint32_t run, metrics::Programs& found)>;
 using Subjects = std::map<std::string, Verdict>;
 
-measure::Outcome fifty_runs(const Shown& show) {
-  measure::Outcome all;
+metrics::Outcome fifty_runs(const Shown& show) {
+  metrics::Outcome all;
   for (std::uint32_t run = 0; run < 50; ++run) {
-    measure::Outcome one = outcome_of(10, 0);
+    metrics::Outcome one = outcome_of(10, 0);
     show(run, one.programs.emplace());
-    run == 0 ? void(all = one) : measure::merge(all, std::move(one));
+    run == 0 ? void(all = one) : metrics::merge(all, std::move(one));
   }
   return all;
 }
 
-Subjects not_passing(const Samples& before, const measure::Outcome& now) {
+Subjects not_passing(const Samples& before, const metrics::Outcome& now) {
   Subjects all;
   for (const Change& change : changes(before, expecting({}), now, 1e-5))
     if (change.is_worse() || change.is_undecided())
@@ -40,13 +40,13 @@ Subjects not_passing(const Shown& before, const Shown& now) {
 
 /// The first six runs have the value `of_few`.
 Shown measuring(std::string_view figure, std::int64_t usual, std::optional<std::int64_t> of_few = {}) {
-  return [=](std::uint32_t run, measure::Programs& found) {
+  return [=](std::uint32_t run, metrics::Programs& found) {
     found.measure(figure).add(run < 6 ? of_few.value_or(usual) : usual);
   };
 }
 
 Shown warning_of(const std::string& kind) {
-  return [=](std::uint32_t, measure::Programs& found) { found.add("", {.flaw = {kind}}); };
+  return [=](std::uint32_t, metrics::Programs& found) { found.add("", {.flaw = {kind}}); };
 }
 
 TEST(AllResults, EachFigureInTheTableOfChecksCanGetWorse) {
@@ -71,7 +71,7 @@ TEST(AllResults, ANewWarningIsWorse_AlsoInThePlaceOfAnother) {
 
 TEST(AllResults, ARunThatDoesNotJudgeAFigureHidesNoOtherRun) {
   const auto but_one = [](Duration time) {
-    return [=](std::uint32_t run, measure::Programs& found) {
+    return [=](std::uint32_t run, metrics::Programs& found) {
       if (run != 7) found.measure("data_recovery").add(time);
     };
   };
@@ -80,7 +80,7 @@ TEST(AllResults, ARunThatDoesNotJudgeAFigureHidesNoOtherRun) {
 
 TEST(AllResults, ALongerRunMaySendMoreInProportion) {
   const auto sending = [](std::int64_t bytes, Duration time) {
-    return [=](std::uint32_t, measure::Programs& found) {
+    return [=](std::uint32_t, metrics::Programs& found) {
       found.measure("bytes_since_fault").add(bytes);
       found.measure("time_since_fault").add(time);
     };
@@ -91,10 +91,10 @@ TEST(AllResults, ALongerRunMaySendMoreInProportion) {
 }
 
 TEST(AllResults, WithoutAnyCommitTheSlowestOneIsLost) {
-  const measure::Outcome good = fifty_runs(measuring("crashes", 0));
-  measure::Outcome bad = good;
-  for (measure::VersionRecord& version : bad.versions) version = lost(version.run);
-  const auto of_ten_versions = [](const measure::Outcome& before, const measure::Outcome& now) {
+  const metrics::Outcome good = fifty_runs(measuring("crashes", 0));
+  metrics::Outcome bad = good;
+  for (metrics::VersionRecord& version : bad.versions) version = lost(version.run);
+  const auto of_ten_versions = [](const metrics::Outcome& before, const metrics::Outcome& now) {
     scenario::Scenario scenario = expecting({});
     scenario.publish.versions = 10;
     const std::vector<Change> all = changes(samples_of(scenario, before), scenario, now, 1e-5);
@@ -109,7 +109,7 @@ TEST(AllResults, WhatAnOldBaselineLacksIsNamed_AndIsNoAlarm) {
   Samples old = samples_of(expecting({}), fifty_runs(measuring("crashes", 0)));
   old.findings.reset();
   old.slowest.clear();
-  const measure::Outcome now = fifty_runs([](std::uint32_t run, measure::Programs& found) {
+  const metrics::Outcome now = fifty_runs([](std::uint32_t run, metrics::Programs& found) {
     measuring("islands", 1)(run, found);
     warning_of("islands")(run, found);
   });
@@ -121,7 +121,7 @@ TEST(AllResults, WhatAnOldBaselineLacksIsNamed_AndIsNoAlarm) {
 
 TEST(AllResults, AFixIsNotWorse_ButExcusesNoStorm) {
   const auto with = [](std::int64_t crashes, Duration merge, std::int64_t bytes) {
-    return [=](std::uint32_t, measure::Programs& found) {
+    return [=](std::uint32_t, metrics::Programs& found) {
       found.measure("crashes").add(crashes);
       found.measure("merge").add(merge);
       found.measure("bytes_since_fault").add(bytes);

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "results/regression/alarms.hpp"
-#include "results/regression/decide.hpp"
+#include "regression/alarms.hpp"
+#include "regression/decide.hpp"
 #include "tests/verdict/samples.hpp"
 
 namespace hearsay::regression {
@@ -15,7 +15,7 @@ using verdict::Verdict;
 
 /// Compares two sides of one scenario.
 inline std::vector<Change> changes(const Samples& before, const scenario::Scenario& scenario,
-                                   const measure::Outcome& now, double error) {
+                                   const metrics::Outcome& now, double error) {
   return compare(before, {scenario, now, verdict::judge(scenario, now)}, {error, rules_of(scenario)});
 }
 

@@ -6,7 +6,7 @@
 #include <functional>
 #include <string>
 
-#include "results/regression/decide.hpp"
+#include "regression/decide.hpp"
 #include "tests/regression/sides.hpp"
 
 namespace hearsay::regression {
@@ -14,21 +14,21 @@ namespace {
 
 class MeanTraffic : public ::testing::Test {
  protected:
-  using MeasureRun = std::function<void(measure::Programs& found, int run)>;
+  using MeasureRun = std::function<void(metrics::Programs& found, int run)>;
 
-  static measure::Outcome runs_of(const MeasureRun& measure_run) {
-    measure::Outcome all;
+  static metrics::Outcome runs_of(const MeasureRun& measure_run) {
+    metrics::Outcome all;
     for (int run = 0; run < 50; ++run) {
-      measure::Outcome one = outcome_of(10, 0);
+      metrics::Outcome one = outcome_of(10, 0);
       measure_run(one.programs.emplace(), run);
-      run == 0 ? void(all = one) : measure::merge(all, std::move(one));
+      run == 0 ? void(all = one) : metrics::merge(all, std::move(one));
     }
     return all;
   }
 
   static Change change_of_packets(const MeasureRun& before, const MeasureRun& now, PaidTraffic paid = {}) {
     const scenario::Scenario scenario = expecting({});
-    const measure::Outcome outcome = runs_of(now);
+    const metrics::Outcome outcome = runs_of(now);
     const std::vector<Change> all =
         compare(samples_of(scenario, runs_of(before)), {scenario, outcome, verdict::judge(scenario, outcome)},
                 {.error = 1e-5, .paid = std::move(paid)});
@@ -36,12 +36,12 @@ class MeanTraffic : public ::testing::Test {
   }
 
   static MeasureRun steady(std::int64_t packets) {
-    return [packets](measure::Programs& found, int) { found.measure("packets").add(packets); };
+    return [packets](metrics::Programs& found, int) { found.measure("packets").add(packets); };
   }
 
   /// Five nodes send 100 packets, and 40 more in each burst.
   static MeasureRun with_bursts(std::int64_t bursts, bool is_staggered) {
-    return [=](measure::Programs& found, int run) {
+    return [=](metrics::Programs& found, int run) {
       found.measure("packets").add(100 + 40 * bursts);
       found.measure("packets.bursts").add(bursts);
       found.measure("packets.burst_nodes").add(5);
@@ -53,7 +53,7 @@ class MeanTraffic : public ::testing::Test {
 };
 
 TEST_F(MeanTraffic, AHigherMedianIsNoRegression) {
-  const auto in_some_runs = [](measure::Programs& found, int run) {
+  const auto in_some_runs = [](metrics::Programs& found, int run) {
     found.measure("packets").add(run % 5 < 2 ? 200 : 100);
   };
   const Change change = change_of_packets(in_some_runs, steady(144));

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "results/report/test_suite.hpp"
+#include "report/test_suite.hpp"
 #include "tests/report/formats.hpp"
 #include "tests/report/results.hpp"
 

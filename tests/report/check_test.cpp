@@ -1,11 +1,11 @@
-#include "results/report/check.hpp"
+#include "report/check.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
 
-#include "results/report/test_suite.hpp"
+#include "report/test_suite.hpp"
 #include "tests/report/formats.hpp"
 #include "tests/report/results.hpp"
 #include "tests/support/junit.hpp"

@@ -1,4 +1,4 @@
-#include "results/report/comparison.hpp"
+#include "report/comparison.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

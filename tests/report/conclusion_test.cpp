@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "results/report/masking.hpp"
+#include "report/masking.hpp"
 #include "tests/report/formats.hpp"
 #include "tests/report/results.hpp"
 
@@ -28,7 +28,7 @@ class PlantedNote : public ::testing::TestWithParam<Note::Level> {
     one.scenario.name = one.scenario.file = "it";
     one.outcome.versions = {committed(1, kSecond)};
     one.command = std::string("run --password ") + kSecret;
-    measure::Programs& programs = one.outcome.programs.emplace();
+    metrics::Programs& programs = one.outcome.programs.emplace();
     switch (GetParam()) {
       case Level::failure:
         one.judgement.expectations = {{"crashes == 0", 1, {}, verdict::Verdict::fail, text_}};

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "results/report/csv_field.hpp"
+#include "report/csv_field.hpp"
 #include "tests/report/results.hpp"
 
 namespace hearsay::report {

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "results/report/limit.hpp"
-#include "results/report/test_suite.hpp"
+#include "report/limit.hpp"
+#include "report/test_suite.hpp"
 
 namespace hearsay::report {
 

@@ -3,7 +3,7 @@
 
 #include <pugixml.hpp>
 
-#include "results/report/test_suite.hpp"
+#include "report/test_suite.hpp"
 #include "tests/report/formats.hpp"
 #include "tests/report/results.hpp"
 #include "tests/support/junit.hpp"

@@ -1,4 +1,4 @@
-#include "results/report/limit.hpp"
+#include "report/limit.hpp"
 #include "tests/report/formats.hpp"
 
 #include <fmt/format.h>

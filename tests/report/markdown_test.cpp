@@ -1,4 +1,4 @@
-#include "results/report/markdown.hpp"
+#include "report/markdown.hpp"
 
 #include <gmock/gmock.h>
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "results/record/nights.hpp"
+#include "store/record/nights.hpp"
 
 namespace hearsay::record {
 namespace {

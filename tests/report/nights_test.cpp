@@ -1,10 +1,10 @@
-#include "results/record/nights.hpp"
+#include "store/record/nights.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "results/record/files.hpp"
-#include "results/report/tried.hpp"
+#include "report/tried.hpp"
+#include "store/record/files.hpp"
 
 namespace hearsay::record {
 namespace {

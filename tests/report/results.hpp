@@ -2,14 +2,14 @@
 
 // Hand-made results to show.
 
-#include "results/report/report.hpp"
+#include "report/report.hpp"
 
 namespace hearsay::report {
 
-inline measure::VersionRecord committed(Version version, Duration latency) {
-  measure::VersionRecord record;
+inline metrics::VersionRecord committed(Version version, Duration latency) {
+  metrics::VersionRecord record;
   record.version = version;
-  record.end = measure::End::committed;
+  record.end = metrics::End::committed;
   record.published = version * kSecond;
   record.committed = record.published + latency;
   record.required = 50;
@@ -19,10 +19,10 @@ inline measure::VersionRecord committed(Version version, Duration latency) {
   return record;
 }
 
-inline measure::VersionRecord lost(Version version, std::uint32_t holding) {
-  measure::VersionRecord record;
+inline metrics::VersionRecord lost(Version version, std::uint32_t holding) {
+  metrics::VersionRecord record;
   record.version = version;
-  record.end = measure::End::lost;
+  record.end = metrics::End::lost;
   record.published = version * kSecond;
   record.required = 50;
   record.holding = holding;
@@ -36,7 +36,7 @@ inline Result lossy() {
   Result result;
   result.scenario.name = "thirty percent loss";
   result.scenario.file = "scenarios/loss-30.toml";
-  measure::Outcome& outcome = result.outcome;
+  metrics::Outcome& outcome = result.outcome;
   outcome.world = "live";
   outcome.seed = 7;
   outcome.nodes = 50;
@@ -61,7 +61,7 @@ inline Result lossy() {
       {.name = "late", .kind = "kill", .on_nodes = true},
   };
   outcome.learned_digest = Digest{0x00000000000000ffULL, 0x0123456789abcdefULL};
-  outcome.lag = measure::Lag{120, 1'500, 20'000};
+  outcome.lag = metrics::Lag{120, 1'500, 20'000};
   result.judgement.verdict = verdict::Verdict::fail;
   result.judgement.expectations = {
       {"commit_rate >= 99%", 0.95, verdict::Interval{0.75, 0.998}, verdict::Verdict::inconclusive,

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "results/report/tried.hpp"
+#include "report/tried.hpp"
 
 namespace hearsay::report {
 namespace {

@@ -1,6 +1,6 @@
 // The picture of a comparison or a search: its headline must be true of what was measured.
 
-#include "results/report/slide.hpp"
+#include "report/slide.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "results/report/slide_scale.hpp"
+#include "report/slide_scale.hpp"
 #include "tests/report/results.hpp"
 
 namespace hearsay::report {
@@ -22,9 +22,9 @@ using ::testing::Not;
 /// A row in which `committed` of ten versions committed.
 Row row(std::vector<Setting> settings, std::uint64_t committed) {
   Row row{.settings = std::move(settings), .result = lossy()};
-  row.result.outcome.versions.assign(10, {.end = measure::End::lost});
+  row.result.outcome.versions.assign(10, {.end = metrics::End::lost});
   for (std::uint64_t i = 0; i < committed; ++i)
-    row.result.outcome.versions[i] = {.end = measure::End::committed, .published = 0, .committed = 1};
+    row.result.outcome.versions[i] = {.end = metrics::End::committed, .published = 0, .committed = 1};
   return row;
 }
 

@@ -1,16 +1,16 @@
 // Tables, and the width of all texts.
 
-#include "results/report/table.hpp"
+#include "report/table.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <sstream>
 
-#include "results/report/characters.hpp"
-#include "results/report/check.hpp"
-#include "results/report/comparison.hpp"
-#include "results/report/limit.hpp"
+#include "report/characters.hpp"
+#include "report/check.hpp"
+#include "report/comparison.hpp"
+#include "report/limit.hpp"
 #include "tests/report/formats.hpp"
 #include "tests/report/results.hpp"
 
@@ -107,7 +107,7 @@ std::vector<std::string> long_names() {
 Result named(const std::string& name) {
   Result result = lossy();
   result.scenario.name = name;
-  for (measure::Evidence& fault : result.outcome.faults) fault.name = name;
+  for (metrics::Evidence& fault : result.outcome.faults) fault.name = name;
   result.judgement.expectations[0].during = name;
   result.judgement.reasons = {"fault \"" + name + "\" never hit: its window never opened"};
   return result;

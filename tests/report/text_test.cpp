@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
-#include "results/report/layout.hpp"
-#include "results/report/table.hpp"
+#include "report/layout.hpp"
+#include "report/table.hpp"
 #include "tests/report/results.hpp"
 
 namespace hearsay::report {
@@ -58,7 +58,7 @@ Messages        0 sent, 0 per version
 TEST(Text, ShowsMergedRuns) {
   Result result = lossy();
   result.outcome.runs = 3;
-  result.outcome.unit = measure::Unit::run;
+  result.outcome.unit = metrics::Unit::run;
   result.outcome.versions[6].run = 2;
   const std::string text = to_text(result, {.width = 200});
   EXPECT_EQ(counts_in_words(result), "1 of 3 expectations failed in 3 runs; 1 inconclusive");
@@ -90,9 +90,9 @@ TEST(Text, SaysOfALiveRunWhichLostVersionsAFasterMachineMayHaveCommitted) {
   result.outcome.versions[0].earliest = 7;
   const std::string sentence = " of the lost versions may have committed on a faster machine";
   EXPECT_THAT(to_text(result, {.width = 200}), Not(HasSubstr(sentence)));
-  result.outcome.lag = measure::Lag{};
+  result.outcome.lag = metrics::Lag{};
   EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("\n1" + sentence));
-  for (measure::VersionRecord& version : result.outcome.versions) version.unsure = true;
+  for (metrics::VersionRecord& version : result.outcome.versions) version.unsure = true;
   EXPECT_THAT(to_text(result, {.width = 200}), HasSubstr("\nall" + sentence));
 }
 
@@ -131,7 +131,7 @@ TEST(Text, CountsEachExpectationThatOnlyWarns) {
 
 TEST(Text, ShowsWhenAFaultOnNodesActed) {
   Result result = lossy();
-  measure::Evidence& kill = result.outcome.faults[2];
+  metrics::Evidence& kill = result.outcome.faults[2];
   kill.opened = true;
   for (const Tick at : {3, 4, 5}) kill.add_time(at * kSecond);
   kill.hit = 3;

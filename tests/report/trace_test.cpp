@@ -1,6 +1,6 @@
 // Traces: the content of lines, their order, and how many events stay in memory.
 
-#include "results/report/trace.hpp"
+#include "report/trace.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -19,7 +19,7 @@
 namespace hearsay::report {
 namespace {
 
-using measure::Event;
+using metrics::Event;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::SizeIs;

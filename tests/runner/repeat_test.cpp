@@ -33,8 +33,8 @@ scenario::Scenario some_scenario() {
 }
 
 /// A fake outcome with one version. All of its figures follow from the seed.
-measure::Outcome outcome_of(std::uint64_t seed) {
-  measure::Outcome outcome;
+metrics::Outcome outcome_of(std::uint64_t seed) {
+  metrics::Outcome outcome;
   outcome.seed = seed;
   outcome.duration = static_cast<Duration>(seed);
   outcome.versions.resize(1);
@@ -55,7 +55,7 @@ class Told final : public Watch {
   std::vector<std::uint32_t> dones;
 };
 
-measure::Outcome runs(std::uint32_t repeat, std::uint32_t jobs, const runner::Run& run) {
+metrics::Outcome runs(std::uint32_t repeat, std::uint32_t jobs, const runner::Run& run) {
   Told watch;
   Runs all = run_all(some_scenario(), repeat, jobs, run, watch);
   if (all.thrown) std::rethrow_exception(all.thrown);
@@ -63,9 +63,9 @@ measure::Outcome runs(std::uint32_t repeat, std::uint32_t jobs, const runner::Ru
 }
 
 /// The seeds that an outcome was merged from, in that order.
-std::vector<std::uint64_t> seeds_of(const measure::Outcome& outcome) {
+std::vector<std::uint64_t> seeds_of(const metrics::Outcome& outcome) {
   std::vector<std::uint64_t> seeds;
-  for (const measure::VersionRecord& version : outcome.versions)
+  for (const metrics::VersionRecord& version : outcome.versions)
     seeds.push_back(static_cast<std::uint64_t>(version.published));
   return seeds;
 }
@@ -77,15 +77,15 @@ class RunsTest : public ::testing::TestWithParam<std::uint32_t> {
 
 TEST_P(RunsTest, AreMergedInTheOrderOfTheirSeeds) {
   const std::uint32_t repeat = 100;
-  const measure::Outcome all =
+  const metrics::Outcome all =
       runs(repeat, jobs(), [](const scenario::Scenario& scenario, engine::Observer&) {
         // Some later runs end before earlier ones.
         for (std::uint64_t i = scenario.seed % 7; i > 0; --i) std::this_thread::yield();
         return outcome_of(scenario.seed);
       });
-  measure::Outcome expected = outcome_of(kFirstSeed);
+  metrics::Outcome expected = outcome_of(kFirstSeed);
   for (std::uint64_t seed = kFirstSeed + 1; seed < kFirstSeed + repeat; ++seed)
-    measure::merge(expected, outcome_of(seed));
+    metrics::merge(expected, outcome_of(seed));
   EXPECT_EQ(all.seed, kFirstSeed);
   EXPECT_EQ(all.runs, repeat);
   EXPECT_EQ(all.messages.sent, expected.messages.sent);
@@ -101,7 +101,7 @@ TEST_P(RunsTest, EndWhenTheyAreEnoughHoweverManyAtOnce) {
     return outcome_of(scenario.seed);
   };
   std::vector<std::uint32_t> looks;
-  const Enough enough = [&](const measure::Outcome& merged) {
+  const Enough enough = [&](const metrics::Outcome& merged) {
     looks.push_back(merged.runs);
     return merged.runs >= 42;
   };
@@ -122,7 +122,7 @@ TEST_P(RunsTest, ThatAreNeverEnoughAreAll) {
   };
   Told watch;
   const auto [all, thrown, spent] =
-      run_all(some_scenario(), 30, jobs(), run, watch, [](const measure::Outcome&) { return false; });
+      run_all(some_scenario(), 30, jobs(), run, watch, [](const metrics::Outcome&) { return false; });
   EXPECT_EQ(thrown, nullptr);
   EXPECT_EQ(all->runs, 30U);
   EXPECT_TRUE(all->sequential);
@@ -140,8 +140,8 @@ TEST_P(RunsTest, AreAllTold) {
 }
 
 TEST_P(RunsTest, TheFirstThatIsInterruptedIsTheLastThatCounts) {
-  const measure::Outcome all = runs(50, jobs(), [](const scenario::Scenario& scenario, engine::Observer&) {
-    measure::Outcome outcome = outcome_of(scenario.seed);
+  const metrics::Outcome all = runs(50, jobs(), [](const scenario::Scenario& scenario, engine::Observer&) {
+    metrics::Outcome outcome = outcome_of(scenario.seed);
     outcome.interrupted = scenario.seed == kFirstSeed + 3 || scenario.seed == kFirstSeed + 5;
     return outcome;
   });
@@ -171,7 +171,7 @@ TEST_P(RunsTest, AnInterruptionEndsAllThatRun) {
       some_scenario(), 1'000, jobs(),
       [&](const scenario::Scenario& scenario, engine::Observer& observer) {
         if (++running == jobs()) watch.stop = true;
-        measure::Outcome outcome = outcome_of(scenario.seed);
+        metrics::Outcome outcome = outcome_of(scenario.seed);
         outcome.interrupted = wait_until([&] { return observer.interrupted(); });
         return outcome;
       },
@@ -182,7 +182,7 @@ TEST_P(RunsTest, AnInterruptionEndsAllThatRun) {
 }
 
 TEST_P(RunsTest, OneRunIsWhole) {
-  const measure::Outcome one = runs(1, jobs(), [](const scenario::Scenario& scenario, engine::Observer&) {
+  const metrics::Outcome one = runs(1, jobs(), [](const scenario::Scenario& scenario, engine::Observer&) {
     return outcome_of(scenario.seed);
   });
   EXPECT_EQ(one.runs, 1U);
@@ -190,7 +190,7 @@ TEST_P(RunsTest, OneRunIsWhole) {
 }
 
 TEST_P(RunsTest, TheFirstExceptionInTheOrderOfSeedsIsThrown) {
-  const auto run = [](const scenario::Scenario& scenario, engine::Observer&) -> measure::Outcome {
+  const auto run = [](const scenario::Scenario& scenario, engine::Observer&) -> metrics::Outcome {
     if (scenario.seed == kFirstSeed + 3) {
       for (int i = 0; i < 1'000; ++i) std::this_thread::yield();
       throw std::runtime_error("of run 3");
@@ -216,10 +216,10 @@ TEST_P(RunsTest, WhatEndedBeforeAnExceptionIsKept) {
 }
 
 TEST_P(RunsTest, WhatIsInterruptedBeforeAnExceptionDecides) {
-  const measure::Outcome all =
-      runs(50, jobs(), [](const scenario::Scenario& scenario, engine::Observer&) -> measure::Outcome {
+  const metrics::Outcome all =
+      runs(50, jobs(), [](const scenario::Scenario& scenario, engine::Observer&) -> metrics::Outcome {
         if (scenario.seed > kFirstSeed + 2) throw std::runtime_error("of a later run");
-        measure::Outcome outcome = outcome_of(scenario.seed);
+        metrics::Outcome outcome = outcome_of(scenario.seed);
         outcome.interrupted = scenario.seed == kFirstSeed + 2;
         return outcome;
       });
@@ -229,7 +229,7 @@ TEST_P(RunsTest, WhatIsInterruptedBeforeAnExceptionDecides) {
 
 TEST_P(RunsTest, WhatCannotBeMergedIsThrown) {
   const auto run = [](const scenario::Scenario& scenario, engine::Observer&) {
-    measure::Outcome outcome = outcome_of(scenario.seed);
+    metrics::Outcome outcome = outcome_of(scenario.seed);
     if (scenario.seed == kFirstSeed + 9) outcome.faults.resize(1);
     return outcome;
   };
@@ -240,7 +240,7 @@ INSTANTIATE_TEST_SUITE_P(Jobs, RunsTest, ::testing::Values(1, 2, 7), ::testing::
 
 TEST(RunsAtOnce, AreAsManyAsAskedFor) {
   std::atomic<std::uint32_t> running = 0;
-  const measure::Outcome all = runs(3, 3, [&](const scenario::Scenario& scenario, engine::Observer&) {
+  const metrics::Outcome all = runs(3, 3, [&](const scenario::Scenario& scenario, engine::Observer&) {
     ++running;
     EXPECT_TRUE(wait_until([&] { return running == 3; }));
     return outcome_of(scenario.seed);
@@ -255,7 +255,7 @@ TEST(RunsAtOnce, DoNotGoFarAheadOfTheSlowest) {
   constexpr std::uint32_t kMostAhead = 4 * kJobs;
   std::atomic<std::uint32_t> begun = 0;
   std::atomic<std::uint32_t> begun_before_the_first_ended = 0;
-  const measure::Outcome all = runs(100, kJobs, [&](const scenario::Scenario& scenario, engine::Observer&) {
+  const metrics::Outcome all = runs(100, kJobs, [&](const scenario::Scenario& scenario, engine::Observer&) {
     ++begun;
     if (scenario.seed == kFirstSeed) {
       EXPECT_TRUE(wait_until([&] { return begun == kMostAhead; }));
@@ -276,7 +276,7 @@ TEST(RunsAtOnce, ThoseAfterAnExceptionAreCutShortThoseBeforeItAreNot) {
     ++running;
     EXPECT_TRUE(wait_until([&] { return running == 3; }));
     if (scenario.seed == kFirstSeed + 1) throw std::runtime_error("of run 1");
-    measure::Outcome outcome = outcome_of(scenario.seed);
+    metrics::Outcome outcome = outcome_of(scenario.seed);
     if (scenario.seed == kFirstSeed) {
       EXPECT_TRUE(wait_until([&] { return cut_short.load(); }));
       EXPECT_FALSE(observer.interrupted());
@@ -309,8 +309,8 @@ TEST(RunsOneAfterTheOther, StayOnTheThreadOfTheCallerAndReportToTheWatch) {
   EXPECT_EQ(watch.reports, 3);
 }
 
-measure::Outcome interrupted_program(std::uint64_t seed, bool has_crashed) {
-  measure::Outcome outcome = outcome_of(seed);
+metrics::Outcome interrupted_program(std::uint64_t seed, bool has_crashed) {
+  metrics::Outcome outcome = outcome_of(seed);
   outcome.interrupted = true;
   outcome.programs.emplace().figures.resize(1);
   if (has_crashed) outcome.programs->findings.push_back({.text = "node 0 crashed", .figure = "crashes"});
@@ -319,7 +319,7 @@ measure::Outcome interrupted_program(std::uint64_t seed, bool has_crashed) {
 
 TEST(InterruptedPrograms, KeepTheCrashOfALaterSeed) {
   std::atomic<int> begun = 0;
-  const measure::Outcome all = runs(5, 2, [&](const scenario::Scenario& each, engine::Observer&) {
+  const metrics::Outcome all = runs(5, 2, [&](const scenario::Scenario& each, engine::Observer&) {
     ++begun;
     wait_until([&] { return begun >= 2; });
     return interrupted_program(each.seed, each.seed > kFirstSeed);
@@ -331,13 +331,13 @@ TEST(InterruptedPrograms, KeepTheCrashOfALaterSeed) {
 TEST(InterruptedPrograms, KeepACrashThatTheSecondRunDidNotReach) {
   scenario::Scenario scenario = some_scenario();
   scenario.programs.command = "node";
-  measure::Outcome whole = interrupted_program(kFirstSeed, true);
+  metrics::Outcome whole = interrupted_program(kFirstSeed, true);
   whole.interrupted = false;
   const runner::Run twice =
       checked([&](const auto&, auto&) { return whole; },
               [](const auto&, auto&) { return interrupted_program(kFirstSeed, false); });
   Told watch;
-  const measure::Outcome outcome = twice(scenario, watch);
+  const metrics::Outcome outcome = twice(scenario, watch);
   EXPECT_TRUE(outcome.interrupted);
   EXPECT_EQ(outcome.programs.value().findings.size(), 1U);
 }

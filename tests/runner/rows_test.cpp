@@ -31,8 +31,8 @@ class NeverEnds final : public RowWatch {
 };
 
 /// A fake run. Its outcome contains its seed, also as the number of messages.
-measure::Outcome seeded(const scenario::Scenario& scenario, engine::Observer&) {
-  measure::Outcome outcome;
+metrics::Outcome seeded(const scenario::Scenario& scenario, engine::Observer&) {
+  metrics::Outcome outcome;
   outcome.seed = scenario.seed;
   outcome.messages.sent = scenario.seed;
   outcome.learned_digest = {scenario.seed, 0};
@@ -48,7 +48,7 @@ class RowRunsAtOnce : public ::testing::Test {
       scenarios_[i].seed = 100 * i;
       rows.push_back(&scenarios_[i]);
     }
-    const Keep keep = [this](std::size_t row, measure::Outcome outcome) {
+    const Keep keep = [this](std::size_t row, metrics::Outcome outcome) {
       const std::lock_guard lock(mutex_);
       EXPECT_TRUE(kept_.emplace(row, std::move(outcome)).second);
     };
@@ -57,7 +57,7 @@ class RowRunsAtOnce : public ::testing::Test {
 
   std::vector<scenario::Scenario> scenarios_ = std::vector<scenario::Scenario>(7);
   std::mutex mutex_;
-  std::map<std::size_t, measure::Outcome> kept_;
+  std::map<std::size_t, metrics::Outcome> kept_;
   NeverEnds watch_;
 };
 
@@ -90,7 +90,7 @@ TEST_F(RowRunsAtOnce, EndWithWhatARunThrows) {
 // A row with an interrupted run is dropped, however many of its runs are done.
 TEST_F(RowRunsAtOnce, ForgetRowsThatAreInterrupted) {
   const runner::Run ending = [](const scenario::Scenario& scenario, engine::Observer& observer) {
-    measure::Outcome outcome = seeded(scenario, observer);
+    metrics::Outcome outcome = seeded(scenario, observer);
     outcome.interrupted = scenario.seed == 302;
     return outcome;
   };
@@ -126,7 +126,7 @@ TEST_F(RowRunsAtOnce, EndWithWhatTheirWatchThrows) {
     void done(std::uint64_t, std::size_t) override {}
   } watch;
   const std::exception_ptr thrown = run_rows(
-      {&scenarios_[0]}, 5, 2, seeded, [](std::size_t, const measure::Outcome&) {}, watch);
+      {&scenarios_[0]}, 5, 2, seeded, [](std::size_t, const metrics::Outcome&) {}, watch);
   EXPECT_THROW(std::rethrow_exception(thrown), std::runtime_error);
 }
 

@@ -7,9 +7,9 @@
 #include <set>
 #include <string>
 
-#include "models/columns/columns.hpp"
-#include "models/sim/simulation.hpp"
 #include "scenario/reader.hpp"
+#include "sim/batch/columns.hpp"
+#include "sim/simulation.hpp"
 #include "tests/sim/any_scenario.hpp"
 #include "tests/sim/told.hpp"
 #include "tests/support/build.hpp"
@@ -25,7 +25,7 @@ constexpr engine::World kWorld = {.latency = DurationModel{.low = kMillisecond, 
 /// Whether the accelerator supports the scenario. If it does, both results must be equal.
 [[nodiscard]] bool takes_and_agrees(const scenario::Scenario& scenario, const std::string& text) {
   engine::Observer observer;
-  const std::optional<measure::Outcome> outcome = columns::run(scenario, kWorld, observer);
+  const std::optional<metrics::Outcome> outcome = batch::run(scenario, kWorld, observer);
   if (!outcome) return false;
   EXPECT_EQ(told(*outcome), told(run_event_by_event(scenario, observer))) << text;
   return true;

@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "measure/outcome.hpp"
+#include "metrics/outcome.hpp"
 #include "tests/sim/told.hpp"
 
 namespace hearsay::sim {
@@ -24,8 +24,8 @@ TEST(AnyScenarioStatistics, AnythingIsManifold) {
   std::map<std::string, int> hits = {{"churn", 0}, {"kill", 0}, {"pause", 0}, {"skew", 0}, {"slow", 0}};
   constexpr int kScenarios = 500;
   for (int number = 0; number < kScenarios; ++number) {
-    const measure::Outcome outcome = run_text(any_scenario(static_cast<std::uint64_t>(number)));
-    const measure::Summary summary = measure::summarize(outcome);
+    const metrics::Outcome outcome = run_text(any_scenario(static_cast<std::uint64_t>(number)));
+    const metrics::Summary summary = metrics::summarize(outcome);
     committed += summary.committed > 0;
     lost += summary.lost > 0;
     cut += outcome.messages.in_flight > 0;
@@ -33,7 +33,7 @@ TEST(AnyScenarioStatistics, AnythingIsManifold) {
     dropped += outcome.messages.dropped > 0;
     delayed += outcome.messages.delayed > 0;
     crowds += outcome.nodes > 256;
-    for (const measure::Evidence& fault : outcome.faults) hits[fault.kind] += fault.hit > 0;
+    for (const metrics::Evidence& fault : outcome.faults) hits[fault.kind] += fault.hit > 0;
   }
   for (const int often : {committed, lost, cut, refused, dropped, delayed}) EXPECT_GT(often, kScenarios / 20);
   for (const auto& [kind, often] : hits) EXPECT_GT(often, kScenarios / 60) << kind;

@@ -26,7 +26,7 @@
 namespace hearsay::sim {
 namespace {
 
-using measure::Event;
+using metrics::Event;
 using scenario::Fault;
 using scenario::Scenario;
 

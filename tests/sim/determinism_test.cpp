@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "models/sim/simulation.hpp"
+#include "sim/simulation.hpp"
 #include "tests/sim/any_scenario.hpp"
 #include "tests/sim/listener.hpp"
 #include "tests/sim/told.hpp"
@@ -48,8 +48,8 @@ TEST(SimDeterminism, TheOrderOfFaultsChangesNoDraw) {
   const std::string scenario = "cluster.nodes = 12\npublish.versions = 30\n";
   const std::string idle = "[[fault]]\nname = \"idle\"\nkind = \"drop\"\nprobability = 0\n";
   const std::string loss = "[[fault]]\nname = \"loss\"\nkind = \"drop\"\nprobability = \"60%\"\n";
-  const measure::Outcome last = run_text(scenario + idle + loss);
-  const measure::Outcome first = run_text(scenario + loss + idle);
+  const metrics::Outcome last = run_text(scenario + idle + loss);
+  const metrics::Outcome first = run_text(scenario + loss + idle);
   EXPECT_EQ(to_string(last.learned_digest), to_string(first.learned_digest));
   EXPECT_EQ(last.messages.dropped, first.messages.dropped);
   EXPECT_EQ(last.duration, first.duration);
@@ -68,13 +68,13 @@ class Impatient final : public engine::Observer {
 TEST(SimInterruption, LeavesABalancedAccountOfWhatWasDone) {
   const scenario::Scenario scenario = testing::written("cluster.nodes = 20000\npublish.versions = 3");
   Impatient observer;
-  const measure::Outcome outcome = run(scenario, observer);
-  const measure::Messages& messages = outcome.messages;
+  const metrics::Outcome outcome = run(scenario, observer);
+  const metrics::Messages& messages = outcome.messages;
   EXPECT_TRUE(outcome.interrupted);
   EXPECT_EQ(messages.sent, messages.delivered + messages.in_flight);
   EXPECT_GT(messages.delivered, 0U);
   EXPECT_LT(messages.sent, 3U * (20'000 * 15 + 3));
-  EXPECT_EQ(outcome.versions.at(0).end, measure::End::open);
+  EXPECT_EQ(outcome.versions.at(0).end, metrics::End::open);
   EXPECT_EQ(observer.last.sent, messages.sent);
   EXPECT_EQ(observer.last.in_flight, messages.in_flight);
 }

@@ -14,7 +14,7 @@
 namespace hearsay::sim {
 namespace {
 
-using measure::Event;
+using metrics::Event;
 
 constexpr std::uint64_t kHeardScenarios = testing::kSlowBuild ? 20 : 1'000;
 
@@ -47,7 +47,7 @@ TEST(Events, AddUpToTheAccount) {
       if (event.kind == Event::Kind::send) copies += event.copy == 0 ? 0 : 1;
       if (event.kind == Event::Kind::deliver) rejected += event.marks == 0 ? 0 : 1;
     }
-    const measure::Messages& messages = heard.outcome.messages;
+    const metrics::Messages& messages = heard.outcome.messages;
     EXPECT_EQ(counts[Event::Kind::send], messages.sent);
     EXPECT_EQ(counts[Event::Kind::deliver], messages.delivered);
     EXPECT_EQ(counts[Event::Kind::fail], messages.failed);
@@ -59,16 +59,16 @@ TEST(Events, AddUpToTheAccount) {
 
 TEST(Events, TellEveryLearningAndCommitOfEveryVersion) {
   for_any_run([](const Listener& heard) {
-    std::map<Version, measure::VersionRecord> told;
+    std::map<Version, metrics::VersionRecord> told;
     for (const Event& event : heard.all) {
-      measure::VersionRecord& version = told[event.version];
+      metrics::VersionRecord& version = told[event.version];
       if (event.kind == Event::Kind::commit) version.committed = event.at;
       if (event.kind != Event::Kind::learn) continue;
       ++version.learnings;
       version.last_learned = event.at;
       EXPECT_LT(event.left, event.at) << "when the message with the version was sent";
     }
-    for (const measure::VersionRecord& version : heard.outcome.versions) {
+    for (const metrics::VersionRecord& version : heard.outcome.versions) {
       EXPECT_EQ(told[version.version].committed, version.committed);
       EXPECT_EQ(told[version.version].learnings, version.learnings);
       EXPECT_EQ(told[version.version].last_learned, version.last_learned);

@@ -12,9 +12,9 @@
 #include <algorithm>
 #include <vector>
 
-#include "models/sim/simulation.hpp"
-#include "models/theory/commit_chance.hpp"
-#include "models/theory/push_law.hpp"
+#include "sim/simulation.hpp"
+#include "sim/theory/commit_chance.hpp"
+#include "sim/theory/push_law.hpp"
 #include "tests/support/exact_binomial.hpp"
 #include "tests/support/written.hpp"
 
@@ -40,7 +40,7 @@ void PrintTo(const Setting& setting, std::ostream* out) {
 }
 
 /// Versions overlap, and no deadline cuts them.
-measure::Outcome run_setting(const Setting& setting, bool retry = false) {
+metrics::Outcome run_setting(const Setting& setting, bool retry = false) {
   const scenario::Scenario scenario = testing::written(fmt::format(
       "cluster.nodes = {}\n"
       "network.latency = \"1ms..5ms\"\n"
@@ -56,9 +56,9 @@ class PushSimStatistics : public ::testing::TestWithParam<Setting> {};
 
 /// The p-value of how often the most surprising number of nodes learned a version, times their number
 /// (Bonferroni).
-double p_value(const measure::Outcome& outcome, const std::vector<double>& law) {
+double p_value(const metrics::Outcome& outcome, const std::vector<double>& law) {
   std::vector<std::uint64_t> counts(law.size());
-  for (const measure::VersionRecord& version : outcome.versions) ++counts.at(version.learnings);
+  for (const metrics::VersionRecord& version : outcome.versions) ++counts.at(version.learnings);
   double least = 1;
   for (std::size_t reach = 0; reach < law.size(); ++reach) {
     const double probability = std::clamp(static_cast<double>(law[reach]), 0.0, 1.0);
@@ -67,11 +67,11 @@ double p_value(const measure::Outcome& outcome, const std::vector<double>& law) 
   return std::min(1.0, least * static_cast<double>(law.size()));
 }
 
-void expect_costs(const measure::Outcome& outcome, const Setting& setting) {
+void expect_costs(const metrics::Outcome& outcome, const Setting& setting) {
   const std::uint64_t of_a_node = std::uint64_t{setting.rounds} * setting.fanout;
-  for (const measure::VersionRecord& version : outcome.versions) {
+  for (const metrics::VersionRecord& version : outcome.versions) {
     ASSERT_EQ(version.sent, version.learnings * of_a_node + setting.fanout) << version.version;
-    ASSERT_EQ(version.end == measure::End::committed, version.learnings == setting.nodes) << version.version;
+    ASSERT_EQ(version.end == metrics::End::committed, version.learnings == setting.nodes) << version.version;
   }
   EXPECT_EQ(outcome.messages.in_flight, 0U);
   EXPECT_EQ(outcome.messages.failed, 0U);
@@ -79,18 +79,18 @@ void expect_costs(const measure::Outcome& outcome, const Setting& setting) {
 
 TEST_P(PushSimStatistics, AgreeWithTheExactLaw) {
   const Setting& setting = GetParam();
-  const measure::Outcome outcome = run_setting(setting);
+  const metrics::Outcome outcome = run_setting(setting);
   ASSERT_EQ(outcome.versions.size(), kVersions);
 
   const std::vector<double> law =
       theory::push_final_reach(setting.nodes, setting.fanout, setting.rounds, setting.loss, setting.fanout);
-  const std::uint64_t committed = measure::summarize(outcome).committed;
+  const std::uint64_t committed = metrics::summarize(outcome).committed;
   const double of_commits = two_sided_p_value(committed, kVersions, static_cast<double>(law.back()));
   const double of_reach = p_value(outcome, law);
   EXPECT_GE(of_commits, kAlpha) << committed << " of " << kVersions << "; the law says " << law.back();
   EXPECT_GE(of_reach, kAlpha);
 
-  const measure::Evidence& loss = outcome.faults.at(0);
+  const metrics::Evidence& loss = outcome.faults.at(0);
   EXPECT_EQ(loss.eligible, loss.off ? 0 : outcome.messages.sent);
   EXPECT_EQ(loss.hit, outcome.messages.dropped);
   const double of_loss = two_sided_p_value(loss.hit, outcome.messages.sent, setting.loss);
@@ -113,7 +113,7 @@ INSTANTIATE_TEST_SUITE_P(All, PushSimStatistics,
 /// entered.
 TEST(ExactnessStatistics, OfVersionsThatEnter) {
   for (const Setting& setting : {Setting{20, 2, 5, 0.6}, Setting{50, 3, 6, 0.7, "at-once"}}) {
-    const measure::Summary summary = measure::summarize(run_setting(setting, true));
+    const metrics::Summary summary = metrics::summarize(run_setting(setting, true));
     EXPECT_EQ(summary.never_entered, 0U);
     const std::vector<double> law =
         theory::push_final_reach(setting.nodes, setting.fanout, setting.rounds, setting.loss, setting.fanout);
@@ -143,7 +143,7 @@ TEST(ExactnessStatistics, WithTheShortestDeadlineThatIsTaken) {
     while (!theory::commit_chance(with_deadline())) ++seconds;
     const scenario::Scenario scenario = with_deadline();
     engine::Observer observer;
-    const measure::Summary summary = measure::summarize(run(scenario, observer));
+    const metrics::Summary summary = metrics::summarize(run(scenario, observer));
     const double chance = *theory::commit_chance(scenario);
     EXPECT_GE(two_sided_p_value(summary.committed, kVersions, chance), kAlpha)
         << setting << ": deadline " << seconds << " s, " << summary.committed << " of " << kVersions
@@ -154,7 +154,7 @@ TEST(ExactnessStatistics, WithTheShortestDeadlineThatIsTaken) {
 /// The agreement above is real evidence, since as many versions refute the law for 2 % more loss.
 TEST(ExactnessStatistics, RefuteAnotherLoss) {
   const Setting setting{20, 2, 5, 0.6};
-  const std::uint64_t committed = measure::summarize(run_setting(setting)).committed;
+  const std::uint64_t committed = metrics::summarize(run_setting(setting)).committed;
   const auto law =
       theory::push_reaches_all(setting.nodes, setting.fanout, setting.rounds, 0.62, setting.fanout);
   EXPECT_LT(two_sided_p_value(committed, kVersions, static_cast<double>(law)), kAlpha);

@@ -14,7 +14,7 @@
 namespace hearsay::sim {
 namespace {
 
-using measure::Event;
+using metrics::Event;
 
 constexpr int kSeeds = testing::kSlowBuild ? 2 : 20;
 

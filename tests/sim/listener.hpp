@@ -6,29 +6,29 @@
 #include <tuple>
 #include <vector>
 
-#include "engine/observer.hpp"
-#include "measure/event.hpp"
-#include "models/sim/simulation.hpp"
+#include "gossip/engine/observer.hpp"
+#include "metrics/event.hpp"
 #include "scenario/scenario.hpp"
+#include "sim/simulation.hpp"
 
 namespace hearsay::sim {
 
 /// Keeps what happens in a run.
-class Listener final : public engine::Observer, private measure::EventSink {
+class Listener final : public engine::Observer, private metrics::EventSink {
  public:
   /// Version, sender, its life, round, index, copy.
   using Identity = std::tuple<Version, NodeId, Life, Round, std::uint32_t, std::uint32_t>;
 
-  std::vector<measure::Event> all;  // in the order in which they were told
-  std::map<Identity, measure::Event> sent;
-  std::vector<measure::Event> changes;  // of nodes
+  std::vector<metrics::Event> all;  // in the order in which they were told
+  std::map<Identity, metrics::Event> sent;
+  std::vector<metrics::Event> changes;  // of nodes
   bool late = false;                    // an event came after a later instant was reached
-  measure::Outcome outcome;
+  metrics::Outcome outcome;
 
  private:
-  measure::EventSink* events() override { return this; }
-  void happened(const measure::Event& event) override {
-    using Kind = measure::Event::Kind;
+  metrics::EventSink* events() override { return this; }
+  void happened(const metrics::Event& event) override {
+    using Kind = metrics::Event::Kind;
     all.push_back(event);
     if (event.kind == Kind::send)
       sent[{event.version, event.from, event.life, event.round, event.index, event.copy}] = event;

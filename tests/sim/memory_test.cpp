@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "models/sim/simulation.hpp"
+#include "sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::sim {
@@ -40,9 +40,9 @@ TEST(SimMemory, OfSettledVersionsIsReleased) {
       "gossip = { fanout = 3, rounds = 1, interval = \"10ms\" }\n"
       "publish = { versions = 500, interval = \"300ms\" }\n");
   Scales scales;
-  const measure::Outcome outcome = run(scenario, scales);
+  const metrics::Outcome outcome = run(scenario, scales);
   ASSERT_EQ(scales.bytes.size(), kPublished);
-  EXPECT_GT(measure::summarize(outcome).coverage, 0.9);
+  EXPECT_GT(metrics::summarize(outcome).coverage, 0.9);
   EXPECT_LT(scales.bytes.back(), scales.bytes[kWarm] + (kPublished - kWarm) * kRecord);
 }
 

@@ -30,9 +30,9 @@ const std::vector<std::string> kOff = {
 /// Removes the fault at this place. Later faults move up by one.
 void remove_fault(std::size_t place, Listener& from) {
   from.outcome.faults.erase(from.outcome.faults.begin() + static_cast<std::ptrdiff_t>(place));
-  for (measure::VersionRecord& version : from.outcome.versions)
-    for (measure::Taken& taken : version.taken) taken.fault -= taken.fault > place ? 1 : 0;
-  for (measure::Event& event : from.all)
+  for (metrics::VersionRecord& version : from.outcome.versions)
+    for (metrics::Taken& taken : version.taken) taken.fault -= taken.fault > place ? 1 : 0;
+  for (metrics::Event& event : from.all)
     if (event.fate > place) --event.fate;
 }
 

@@ -20,7 +20,7 @@
 namespace hearsay::sim {
 namespace {
 
-using measure::Event;
+using metrics::Event;
 
 constexpr std::uint64_t kPairs = testing::kSlowBuild ? 10 : 80;
 constexpr std::uint64_t kFirstPair = 400'000;

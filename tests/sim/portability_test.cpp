@@ -9,8 +9,8 @@
 
 #include "base/digest.hpp"
 #include "base/random_duration.hpp"
-#include "measure/event_digest.hpp"
-#include "models/sim/simulation.hpp"
+#include "metrics/event_digest.hpp"
+#include "sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::sim {
@@ -125,11 +125,11 @@ fault = [{ name = "drop", kind = "drop", probability = 0.3 }]
 /// Digests all events of a run.
 class Digester final : public engine::Observer {
  public:
-  measure::EventSink* events() override { return &digest_; }
+  metrics::EventSink* events() override { return &digest_; }
   const Digest& digest() const { return digest_.digest(); }
 
  private:
-  measure::EventDigest digest_;
+  metrics::EventDigest digest_;
 };
 
 TEST(Portability, RunsAreTheSameFromEveryBuild) {

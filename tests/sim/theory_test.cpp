@@ -7,7 +7,7 @@
 #include <cmath>
 #include <vector>
 
-#include "models/theory/push_law.hpp"
+#include "sim/theory/push_law.hpp"
 #include "tests/sim/told.hpp"
 #include "tests/support/exact_binomial.hpp"
 
@@ -62,7 +62,7 @@ Limit limit_of(const Spread& spread) {
 
 /// For each version, how many standard deviations its share is from the limit.
 std::vector<double> scores(const Spread& spread) {
-  const measure::Outcome outcome = run_text(
+  const metrics::Outcome outcome = run_text(
       fmt::format("cluster.nodes = {}\nnetwork.latency = \"1ms..20ms\"\n"
                   "gossip = {{ fanout = {}, rounds = 1, first = \"at-once\" }}\n"
                   "publish = {{ versions = {}, fanout = {}, interval = \"1s\", deadline = \"1h\" }}\n"
@@ -70,7 +70,7 @@ std::vector<double> scores(const Spread& spread) {
                   spread.nodes, spread.fanout, kSpreads, kBatch, spread.loss, spread.nodes - 1));
   const Limit limit = limit_of(spread);
   std::vector<double> all;
-  for (const measure::VersionRecord& version : outcome.versions)
+  for (const metrics::VersionRecord& version : outcome.versions)
     all.push_back((static_cast<double>(version.learnings) / spread.nodes - limit.share) / limit.deviation);
   return all;
 }
@@ -113,12 +113,12 @@ TEST(TheoryStatistics, AllAreReachedAsOftenAsTheExactLawSays) {
   constexpr std::uint64_t kTrials = 4'000;
   for (const Spread& spread : {Spread{148, 5, 0}, Spread{148, 6, 0}, Spread{403, 6, 0}, Spread{403, 7, 0},
                                Spread{403, 8, 0}, Spread{1'097, 8, 0}}) {
-    const measure::Outcome outcome = run_text(
+    const metrics::Outcome outcome = run_text(
         fmt::format("cluster.nodes = {}\nnetwork.latency = \"1ms..3ms\"\n"
                     "gossip = {{ fanout = {}, rounds = 1, first = \"at-once\" }}\n"
                     "publish = {{ versions = {}, fanout = 1, interval = \"50ms\", deadline = \"1h\" }}\n",
                     spread.nodes, spread.fanout, kTrials));
-    const std::uint64_t committed = measure::summarize(outcome).committed;
+    const std::uint64_t committed = metrics::summarize(outcome).committed;
     const auto exact = static_cast<double>(theory::push_reaches_all(spread.nodes, spread.fanout, 1, 0, 1));
     const double p_value = testing::two_sided_p_value(committed, kTrials, exact);
     const double c = spread.fanout - std::log(spread.nodes);

@@ -5,13 +5,13 @@
 
 #include <algorithm>
 
-#include "models/sim/simulation.hpp"
+#include "sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::sim {
 namespace {
 
-std::string told(const measure::Event& event) {
+std::string told(const metrics::Event& event) {
   static constexpr const char* kNames[] = {"open", "close", "up",     "down", "deliver",
                                            "fail", "learn", "commit", "send", "publish"};
   return fmt::format(
@@ -22,35 +22,35 @@ std::string told(const measure::Event& event) {
       event.left);
 }
 
-std::string told(const measure::VersionRecord& version) {
+std::string told(const metrics::VersionRecord& version) {
   std::string line = fmt::format(
       "version {} end {} published {} committed {} required {} holding {} learnings {} sent {} last_learned "
       "{} refused {} coverage {}",
       version.version, static_cast<int>(version.end), version.published, version.committed, version.required,
       version.holding, version.learnings, version.sent, version.last_learned, version.refused,
       version.coverage.value());
-  for (const measure::Taken& taken : version.taken)
+  for (const metrics::Taken& taken : version.taken)
     line += fmt::format(" fault {} took {}", taken.fault, taken.messages);
   return line;
 }
 
 }  // namespace
 
-measure::Outcome run_text(const std::string& toml) {
+metrics::Outcome run_text(const std::string& toml) {
   engine::Observer observer;
   return run(testing::written(toml), observer);
 }
 
-std::string told(const measure::Outcome& outcome) {
-  const measure::Messages& messages = outcome.messages;
+std::string told(const metrics::Outcome& outcome) {
+  const metrics::Messages& messages = outcome.messages;
   std::string text = fmt::format(
       "duration {}\nunit {}\nsent {} delivered {} dropped {} failed {} in_flight {} delayed {} "
       "duplicated {} rejected {} bytes {}\n",
       outcome.duration, static_cast<int>(outcome.unit), messages.sent, messages.delivered, messages.dropped,
       messages.failed, messages.in_flight, messages.delayed, messages.duplicated, messages.rejected,
       messages.bytes);
-  for (const measure::VersionRecord& version : outcome.versions) text += told(version) + '\n';
-  for (const measure::Evidence& fault : outcome.faults)
+  for (const metrics::VersionRecord& version : outcome.versions) text += told(version) + '\n';
+  for (const metrics::Evidence& fault : outcome.faults)
     text += fmt::format("fault {} eligible {} hit {} off {} opened {} shared {} expected {} times {}\n",
                         fault.name, fault.eligible, fault.hit, fault.off, fault.opened, fault.shared,
                         fault.expected_hits, fmt::join(fault.times, " "));
@@ -59,7 +59,7 @@ std::string told(const measure::Outcome& outcome) {
   return text + fmt::format("learned {}\n", to_string(outcome.learned_digest));
 }
 
-std::string difference(const std::vector<measure::Event>& one, const std::vector<measure::Event>& other) {
+std::string difference(const std::vector<metrics::Event>& one, const std::vector<metrics::Event>& other) {
   const auto [here, there] = std::ranges::mismatch(one, other);
   if (here == one.end() && there == other.end()) return {};
   return fmt::format("  {}\n  {}\n", here == one.end() ? "(no event)" : told(*here),

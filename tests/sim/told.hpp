@@ -5,18 +5,18 @@
 #include <string>
 #include <vector>
 
-#include "measure/event.hpp"
-#include "measure/outcome.hpp"
+#include "metrics/event.hpp"
+#include "metrics/outcome.hpp"
 
 namespace hearsay::sim {
 
 /// Runs a scenario as a user would write it.
-measure::Outcome run_text(const std::string& toml);
+metrics::Outcome run_text(const std::string& toml);
 
 /// All values of an outcome, line by line, except for the digest of events.
-std::string told(const measure::Outcome& outcome);
+std::string told(const metrics::Outcome& outcome);
 
 /// The first event in which two runs differ, as it is in each of them. Empty: there is none.
-std::string difference(const std::vector<measure::Event>& one, const std::vector<measure::Event>& other);
+std::string difference(const std::vector<metrics::Event>& one, const std::vector<metrics::Event>& other);
 
 }  // namespace hearsay::sim

@@ -11,7 +11,7 @@
 #include <string>
 #include <utility>
 
-#include "results/store/store.hpp"
+#include "store/store.hpp"
 
 namespace hearsay::store {
 
@@ -47,15 +47,15 @@ inline Plan three_rows() {
 
 /// A row with a different value in every field: two runs of two versions, one of them lost, and two faults.
 inline Measured all_kinds(std::uint64_t seed = 7) {
-  measure::Outcome outcome;
+  metrics::Outcome outcome;
   outcome.world = "live";
   outcome.seed = seed;
   outcome.runs = 2;
   outcome.nodes = 50;
   outcome.duration = 123'456'789;
-  outcome.unit = measure::Unit::run;
+  outcome.unit = metrics::Unit::run;
   for (const std::uint32_t run : {0U, 1U}) {
-    measure::VersionRecord committed{.run = run, .version = 1, .end = measure::End::committed};
+    metrics::VersionRecord committed{.run = run, .version = 1, .end = metrics::End::committed};
     committed.published = 1'000'000;
     committed.committed = 3'000'001 + run;
     committed.required = committed.holding = 50;
@@ -63,7 +63,7 @@ inline Measured all_kinds(std::uint64_t seed = 7) {
     committed.sent = 753;
     committed.overtaken = 3;
     committed.last_learned = 3'000'001;
-    measure::VersionRecord lost{.run = run, .version = 2, .end = measure::End::lost};
+    metrics::VersionRecord lost{.run = run, .version = 2, .end = metrics::End::lost};
     lost.published = 2'000'000;
     lost.required = 50;
     lost.taken = {{0, 31}, {1, 2}};
@@ -79,12 +79,12 @@ inline Measured all_kinds(std::uint64_t seed = 7) {
   outcome.facts = {{1.5, std::numeric_limits<double>::infinity()},
                    {std::numeric_limits<double>::quiet_NaN(), std::numeric_limits<double>::quiet_NaN()}};
   outcome.phases = {{"warmup", 1, 2, 3, 4}, {"bad wifi", 5, 6, 7, 8}};
-  measure::Evidence drop{.name = "bad wifi", .kind = "drop", .eligible = 15'030, .hit = 4'500};
+  metrics::Evidence drop{.name = "bad wifi", .kind = "drop", .eligible = 15'030, .hit = 4'500};
   drop.opened = drop.independent = true;
   drop.expected_hits = 15'030 * 0.3;
   drop.chance = 0.3;
   drop.units = {4'000, 300, 150, 50};
-  measure::Evidence kill{.name = "crash", .kind = "kill", .eligible = 3, .hit = 2};
+  metrics::Evidence kill{.name = "crash", .kind = "kill", .eligible = 3, .hit = 2};
   kill.on_nodes = kill.off = kill.shared = true;
   kill.times = {4'000'000, 4'000'000, 5'000'000};
   kill.instants = 4;
@@ -93,7 +93,7 @@ inline Measured all_kinds(std::uint64_t seed = 7) {
   outcome.served = {.apart = {{1, "k1", 70, {4, 2}, 3}, {1, "k2", 80, {9}, 5}},
                     .staleness = {.p50 = 40, .p99 = 50, .max = kNever},
                     .beaten = 2};
-  outcome.programs = measure::Programs{
+  outcome.programs = metrics::Programs{
       .findings = {{0, "version 1 is gone", {"not-kept", "keep it"}, 1, kInitiator, kNever, {}, "gone"},
                    {0, "node 4 ended", {"crashes", "keep running"}, 0, 4, 60, {}, "crashes"},
                    {1, "node 3 lacks 2", {"not-retried", "send it again"}, 2, 3, 61, {}, "missing"},

@@ -11,18 +11,18 @@
 namespace hearsay::store {
 namespace {
 
-using measure::Outcome;
+using metrics::Outcome;
 
 // These functions name all fields of a structure. If it gets a new field, they no longer compile, as a
 // reminder that the store must keep the field. The store leaves out what foreign clients did, and what
 // versions carried. It also leaves out how a late machine may have changed recovery and messages, since the
 // facts include this. A stored row is never merged with other runs.
-auto parts(const measure::Taken& taken) {
+auto parts(const metrics::Taken& taken) {
   const auto& [fault, messages] = taken;
   return std::tuple(fault, messages);
 }
 
-auto parts(const measure::VersionRecord& record) {
+auto parts(const metrics::VersionRecord& record) {
   const auto& [run, version, end, published, committed, required, holding, learnings, sent, last_learned,
                taken, refused, foreign, down, overtaken, write, coverage, earliest, latest, unsure, sure,
                down_nodes, returned, kills] = record;
@@ -31,19 +31,19 @@ auto parts(const measure::VersionRecord& record) {
   static_cast<void>(sure);
   static_cast<void>(down_nodes);
   std::vector<decltype(parts(taken[0]))> by_fault;
-  for (const measure::Taken& each : taken) by_fault.push_back(parts(each));
+  for (const metrics::Taken& each : taken) by_fault.push_back(parts(each));
   return std::tuple(run, version, end, published, committed, required, holding, learnings, sent, last_learned,
                     by_fault, refused, down, overtaken, earliest, latest, unsure, coverage, returned, kills);
 }
 
-auto parts(const measure::Messages& messages) {
+auto parts(const metrics::Messages& messages) {
   const auto& [sent, delivered, dropped, failed, in_flight, duplicated, delayed, rejected, foreign, bytes] =
       messages;
   return std::tuple(sent, delivered, dropped, failed, in_flight, duplicated, delayed, rejected, foreign,
                     bytes);
 }
 
-auto parts(const measure::Evidence& fault) {
+auto parts(const metrics::Evidence& fault) {
   const auto& [name, kind, eligible, hit, added, on_nodes, off, opened, shared, expected_hits, chance,
                independent, times, instants, units, victims, began] = fault;
   const auto& [datagrams, packets, requests, responses] = units;
@@ -53,34 +53,34 @@ auto parts(const measure::Evidence& fault) {
 }
 
 /// As bits, since NaN equals nothing.
-auto parts(const measure::Fact& fact) {
+auto parts(const metrics::Fact& fact) {
   const auto& [least, greatest, seen] = fact;
   static_cast<void>(seen);
   return std::tuple(std::bit_cast<std::uint64_t>(least), std::bit_cast<std::uint64_t>(greatest));
 }
 
-auto parts(const measure::PhaseMessages& phase) {
+auto parts(const metrics::PhaseMessages& phase) {
   const auto& [name, sent, dropped, duplicated, delayed] = phase;
   return std::tuple(name, sent, dropped, duplicated, delayed);
 }
 
-auto parts(const std::optional<measure::Recovery>& recovery) {
-  const auto& [longest, unhealed, late] = recovery.value_or(measure::Recovery{-1, 0});
+auto parts(const std::optional<metrics::Recovery>& recovery) {
+  const auto& [longest, unhealed, late] = recovery.value_or(metrics::Recovery{-1, 0});
   static_cast<void>(late);
   return std::tuple(longest, unhealed);
 }
 
-auto parts(const std::optional<measure::Lag>& lag) {
-  const auto& [p50, p99, max] = lag.value_or(measure::Lag{-1, 0, 0});
+auto parts(const std::optional<metrics::Lag>& lag) {
+  const auto& [p50, p99, max] = lag.value_or(metrics::Lag{-1, 0, 0});
   return std::tuple(p50, p99, max);
 }
 
-auto parts(const measure::Apart& apart) {
+auto parts(const metrics::Apart& apart) {
   const auto& [run, key, since, behind, newest] = apart;
   return std::tuple(run, key, since, behind, newest);
 }
 
-auto parts(const measure::Finding& finding) {
+auto parts(const metrics::Finding& finding) {
   return std::tuple(finding.run, finding.text, finding.flaw.kind, finding.flaw.should, finding.version,
                     finding.node, finding.at, finding.figure);
 }
@@ -92,17 +92,17 @@ auto parts(const std::vector<Record>& records) {
   return all;
 }
 
-auto parts(const std::optional<measure::Served>& served) {
-  const auto& [apart, staleness, late, beaten] = served.value_or(measure::Served{});
+auto parts(const std::optional<metrics::Served>& served) {
+  const auto& [apart, staleness, late, beaten] = served.value_or(metrics::Served{});
   static_cast<void>(late);
   return std::tuple(served.has_value(), parts(apart), staleness.p50, staleness.p99, staleness.max, beaten);
 }
 
-auto parts(const std::optional<measure::Programs>& programs) {
+auto parts(const std::optional<metrics::Programs>& programs) {
   const auto& [findings, figures, unanswered, busy, repeats, lacking, cut_short, work, service_messages,
                precision, maelstrom, unjudged, inapplicable, worst_cases, redefined, traffic, builds, phrases,
                stack, filter_error, healed, has_fallen, effort, waits, upheld, refuted, concluded, sometimes,
-               journal, bounds] = programs.value_or(measure::Programs{});
+               journal, bounds] = programs.value_or(metrics::Programs{});
   static_cast<void>(std::tie(unjudged, traffic, sometimes, journal));
   const auto& [operations, answered, messages, stable, stale, lost, median, p95, p99, max] = maelstrom;
   return std::tuple(programs.has_value(), parts(findings), figures, unanswered, busy, repeats, lacking,
@@ -146,7 +146,7 @@ TEST_F(Rows, AreReadAsTheyWereWritten) {
 // Otherwise this build could not read a store that another build has filled.
 TEST_F(Rows, HaveTheChecksumThatTheyEverHad) {
   Measured measured = all_kinds();
-  measured.origin.method = measure::Method::fifth;
+  measured.origin.method = metrics::Method::fifth;
   Store(path(), three_rows()).keep(0, measured);
   EXPECT_EQ(Database(path(), Database::Access::write).text("SELECT checksum FROM results"),
             "1049283960a588f9cc9a8ccb30bca6ae");
@@ -161,7 +161,7 @@ TEST_F(Rows, MayLackWhatNotEveryRunHas) {
   bare.outcome.programs.reset();
   bare.outcome.phases.clear();
   bare.outcome.faults.clear();
-  for (measure::VersionRecord& version : bare.outcome.versions) version.taken.clear();
+  for (metrics::VersionRecord& version : bare.outcome.versions) version.taken.clear();
   Store store(path(), three_rows());
   store.keep(0, bare);
   expect_same(loaded(store, 0), bare);

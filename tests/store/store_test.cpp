@@ -1,6 +1,6 @@
 // Opening a store: a new one, an existing one, one with more rows, and one that is refused.
 
-#include "results/store/store.hpp"
+#include "store/store.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -4,8 +4,8 @@
 
 #include <string_view>
 
-#include "engine/protocol/protocols.hpp"
 #include "faults/kinds.hpp"
+#include "gossip/protocol/protocols.hpp"
 #include "scenario/reader.hpp"
 
 namespace hearsay::testing {

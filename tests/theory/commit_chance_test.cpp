@@ -1,10 +1,10 @@
-#include "models/theory/commit_chance.hpp"
+#include "sim/theory/commit_chance.hpp"
 
 #include <gtest/gtest.h>
 
 #include <string>
 
-#include "models/theory/push_law.hpp"
+#include "sim/theory/push_law.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay::theory {

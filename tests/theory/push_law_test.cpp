@@ -1,4 +1,4 @@
-#include "models/theory/push_law.hpp"
+#include "sim/theory/push_law.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "results/verdict/betting.hpp"
+#include "verdict/betting.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -25,7 +25,7 @@ TEST(MeasuredBounds, HoldExactlyAsTheyAreWritten) {
   EXPECT_EQ(as_measured("commit_rate >= 50%", 0, 0), Verdict::inconclusive);
 }
 
-ShownInterval shown_for(const std::vector<std::string>& bounds, const measure::Outcome& outcome) {
+ShownInterval shown_for(const std::vector<std::string>& bounds, const metrics::Outcome& outcome) {
   const scenario::Scenario scenario = expecting(bounds);
   return interval_of_commit_rate(scenario, outcome, judge(scenario, outcome));
 }
@@ -46,8 +46,8 @@ TEST(IntervalOfARate, IsTheOneThatDecidedAPass) {
 }
 
 TEST(RunsForAVerdict, AreWorthMakingOnlyIfTheyCanGiveOne) {
-  measure::Outcome run = outcome_of(20, 0);
-  run.unit = measure::Unit::run;
+  metrics::Outcome run = outcome_of(20, 0);
+  run.unit = metrics::Unit::run;
   const scenario::Scenario strict = expecting({"commit_rate >= 99%"});
   EXPECT_GT(runs_for_verdict(strict, run, 1, 1'000), 299U);
   EXPECT_EQ(runs_for_verdict(strict, run, 1, 100), 0U);

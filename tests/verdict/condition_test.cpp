@@ -2,8 +2,8 @@
 
 #include <string>
 
-#include "programs/checks/kinds.hpp"
-#include "results/verdict/verdict.hpp"
+#include "checks/kinds.hpp"
+#include "verdict/verdict.hpp"
 
 namespace hearsay::verdict {
 namespace {

@@ -4,13 +4,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "results/verdict/verdict.hpp"
 #include "tests/verdict/samples.hpp"
+#include "verdict/verdict.hpp"
 
 namespace hearsay::verdict {
 namespace {
 
-using measure::Outcome;
+using metrics::Outcome;
 using ::testing::AllOf;
 using ::testing::HasSubstr;
 using ::testing::Not;
@@ -34,8 +34,8 @@ TEST(Doubt, OpenVersionsMayStillBeLost) {
 /// In real time: on a machine that is never late, the last of these versions may have committed by 900 ms.
 Outcome late() {
   Outcome outcome = outcome_of(20, 1);
-  outcome.lag = measure::Lag{.p99 = kSecond, .max = kSecond};
-  for (measure::VersionRecord& version : outcome.versions) version.earliest = 900 * kMillisecond;
+  outcome.lag = metrics::Lag{.p99 = kSecond, .max = kSecond};
+  for (metrics::VersionRecord& version : outcome.versions) version.earliest = 900 * kMillisecond;
   return outcome;
 }
 
@@ -58,7 +58,7 @@ TEST(Doubt, ALateMachineCanOnlyMakeThingsSlower) {
 
 TEST(Doubt, ACommitMayHaveComeLaterOnAMachineThatIsOnTime) {
   Outcome outcome = outcome_of(20, 0);
-  outcome.lag = measure::Lag{.max = kSecond};
+  outcome.lag = metrics::Lag{.max = kSecond};
   outcome.versions.front().latest = outcome.versions.front().published + 20 * kSecond;
   EXPECT_EQ(judge_one("commit_latency.max <= 19s", outcome).verdict, Verdict::inconclusive);
   EXPECT_EQ(judge_one("commit_latency.max <= 21s", outcome).verdict, Verdict::pass);
@@ -66,14 +66,14 @@ TEST(Doubt, ACommitMayHaveComeLaterOnAMachineThatIsOnTime) {
 
 TEST(Doubt, WhatNeverCommittedIsLostOnAnyMachine) {
   Outcome outcome = outcome_of(0, 60);
-  outcome.lag = measure::Lag{.max = kSecond};
+  outcome.lag = metrics::Lag{.max = kSecond};
   EXPECT_EQ(judge_one("commit_rate >= 99%", outcome).verdict, Verdict::fail);
   EXPECT_EQ(judge_one("lost == 0", outcome).verdict, Verdict::fail);
 }
 
 TEST(Doubt, AVersionThatMetAFaultWithinTheLagIsNeitherGoodNorBad) {
   Outcome outcome = outcome_of(20, 0);
-  outcome.lag = measure::Lag{.max = kSecond};
+  outcome.lag = metrics::Lag{.max = kSecond};
   EXPECT_EQ(judge_one("lost == 0", outcome).verdict, Verdict::pass);
   outcome.versions.front().latest = kNever;
   outcome.versions.front().sure = 0;
@@ -85,8 +85,8 @@ TEST(Doubt, AVersionThatMetAFaultWithinTheLagIsNeitherGoodNorBad) {
 
 TEST(Doubt, ARateThatALateMachineDecidedTakesNoMoreRunsOfIt) {
   Outcome outcome = outcome_of(9, 11);
-  outcome.lag = measure::Lag{.max = kSecond};
-  for (measure::VersionRecord& version : outcome.versions) version.earliest = 100 * kMillisecond;
+  outcome.lag = metrics::Lag{.max = kSecond};
+  for (metrics::VersionRecord& version : outcome.versions) version.earliest = 100 * kMillisecond;
   EXPECT_THAT(judge_one("commit_latency.p50 <= 1s", outcome).why,
               HasSubstr("the machine was too slow to tell"));
 }
@@ -94,10 +94,10 @@ TEST(Doubt, ARateThatALateMachineDecidedTakesNoMoreRunsOfIt) {
 /// In real time: 1,000 messages were sent, of which a fault took 300.
 Outcome in_real_time() {
   Outcome outcome = with_fault({.name = "split", .kind = "partition", .hit = 300, .opened = true}).second;
-  outcome.lag = measure::Lag{.max = 350 * kMillisecond};
+  outcome.lag = metrics::Lag{.max = 350 * kMillisecond};
   outcome.messages.sent = 1'000;
   outcome.messages.dropped = 300;
-  for (measure::VersionRecord& version : outcome.versions) version.sent = 50;
+  for (metrics::VersionRecord& version : outcome.versions) version.sent = 50;
   return outcome;
 }
 
@@ -150,17 +150,17 @@ TEST(Doubt, MessagesOfForeignVersionsDecideNothing) {
 
 TEST(Doubt, WhatForeignClientsSpreadIsNeitherGoodNorBad) {
   Outcome outcome = outcome_of(2, 18);
-  outcome.lag = measure::Lag{.max = kMillisecond};
+  outcome.lag = metrics::Lag{.max = kMillisecond};
   outcome.meddled = 2;
-  for (measure::VersionRecord& version : outcome.versions)
-    if (version.end == measure::End::committed) {
+  for (metrics::VersionRecord& version : outcome.versions)
+    if (version.end == metrics::End::committed) {
       version.latest = kNever;
       version.sure = 0;
     }
   EXPECT_EQ(judge_one("lost == 0", outcome).verdict, Verdict::fail);
   EXPECT_EQ(judge_one("lost == 0", outcome).why, "it is 18") << "as many as the result says";
   EXPECT_THAT(judge_one("coverage >= 90%", outcome).why, HasSubstr("external clients sent nodes 2 versions"));
-  for (measure::VersionRecord& version : outcome.versions) version.sent = 20;  // for 182 learnings: 1.2
+  for (metrics::VersionRecord& version : outcome.versions) version.sent = 20;  // for 182 learnings: 1.2
   EXPECT_EQ(judge_one("messages.redundancy <= 0.9", outcome).verdict, Verdict::fail);
   EXPECT_EQ(judge_one("messages.redundancy <= 1.3", outcome).verdict, Verdict::inconclusive);
   EXPECT_EQ(judge_one("messages.redundancy <= 1.8", outcome).verdict, Verdict::pass);

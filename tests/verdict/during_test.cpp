@@ -1,6 +1,6 @@
 // Expectations that are about a phase alone.
 
-#include "results/verdict/during.hpp"
+#include "verdict/during.hpp"
 
 #include <gmock/gmock.h>
 
@@ -25,8 +25,8 @@ scenario::Scenario during_wifi(const std::string& that) {
 
 /// Version k of 30 is published at k seconds. All versions published while the fault is open are lost, except
 /// for the first.
-measure::Outcome thirty() {
-  measure::Outcome outcome;
+metrics::Outcome thirty() {
+  metrics::Outcome outcome;
   outcome.nodes = 10;
   for (Version version = 1; version <= 30; ++version) {
     const bool in_vain = version > 10 && version < 20;
@@ -77,8 +77,8 @@ TEST(During, CountsOfMessagesAreOfThoseSentInThePhase) {
 }
 
 TEST(During, APhaseThatNoVersionFellIntoDecidesNothing) {
-  measure::Outcome outcome = thirty();
-  for (measure::VersionRecord& version : outcome.versions) version.published = 20 * kSecond;
+  metrics::Outcome outcome = thirty();
+  for (metrics::VersionRecord& version : outcome.versions) version.published = 20 * kSecond;
   for (const std::string that :
        {"commit_rate >= 1%", "lost == 0", "coverage >= 1%", "messages.per_version <= 1"}) {
     const Judged judged = judge(during_wifi(that), outcome).expectations.at(0);

@@ -11,7 +11,7 @@
 namespace hearsay::verdict {
 namespace {
 
-std::string reason(const measure::Evidence& evidence, Tick at = 0) {
+std::string reason(const metrics::Evidence& evidence, Tick at = 0) {
   const auto [scenario, outcome] = with_fault(evidence, at);
   const Judgement judgement = judge(scenario, outcome);
   EXPECT_EQ(judgement.verdict, judgement.reasons.empty() ? Verdict::pass : Verdict::inconclusive);
@@ -48,19 +48,19 @@ TEST(Judge, OnlyRunsThatWereAskedForShowThatAFaultHit) {
       with_fault({.name = "hiccup", .kind = "drop", .eligible = 12, .hit = 3, .opened = true}).second;
   added.added = 1;
   outcome.seed = 10;
-  measure::merge(outcome, std::move(added));
+  metrics::merge(outcome, std::move(added));
   const Judgement judgement = judge(scenario, outcome);
   EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
   EXPECT_EQ(judgement.reasons.at(0),
             "fault \"hiccup\" never hit in seed 10; added runs count only for rates");
 }
 
-Judgement judged(const measure::Evidence& evidence) {
+Judgement judged(const metrics::Evidence& evidence) {
   const auto [scenario, outcome] = with_fault(evidence);
   return judge(scenario, outcome);
 }
 
-measure::Evidence dropping(std::uint64_t eligible, std::uint64_t hit) {
+metrics::Evidence dropping(std::uint64_t eligible, std::uint64_t hit) {
   return {.name = "wifi",
           .kind = "drop",
           .eligible = eligible,
@@ -98,13 +98,13 @@ TEST(Judge, AMismatchIsJudgedOverAllRunsOfAResult) {
   EXPECT_TRUE(judge(scenario, outcome).bugs.empty());
   for (int run = 1; run < 10; ++run) {
     auto next = with_fault(dropping(100, 40)).second;
-    measure::merge(outcome, std::move(next));
+    metrics::merge(outcome, std::move(next));
   }
   EXPECT_EQ(judge(scenario, outcome).bugs.size(), 1U);
 }
 
 TEST(Judge, FaultsWithoutIndependentDrawsAreHeldToNoChance) {
-  measure::Evidence evidence = dropping(1'000, 400);
+  metrics::Evidence evidence = dropping(1'000, 400);
   evidence.independent = false;
   EXPECT_TRUE(judged(evidence).bugs.empty());
 }

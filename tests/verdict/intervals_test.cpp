@@ -1,12 +1,12 @@
-#include "results/verdict/intervals.hpp"
+#include "verdict/intervals.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
 #include <cmath>
 
-#include "results/verdict/beta.hpp"
 #include "tests/verdict/binomial.hpp"
+#include "verdict/beta.hpp"
 
 namespace hearsay::verdict {
 namespace {

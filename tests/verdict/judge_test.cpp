@@ -1,13 +1,13 @@
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 
-#include "results/verdict/verdict.hpp"
 #include "tests/verdict/samples.hpp"
+#include "verdict/verdict.hpp"
 
 namespace hearsay::verdict {
 namespace {
 
-using measure::Outcome;
+using metrics::Outcome;
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
@@ -24,7 +24,7 @@ TEST(Judge, TheWorstExpectationDecides) {
   EXPECT_EQ(judge(expecting({"lost <= 5", "commit_rate >= 50%"}), outcome_of(19, 1)).verdict, Verdict::pass);
 }
 
-Outcome serving(measure::Served served) {
+Outcome serving(metrics::Served served) {
   Outcome outcome = outcome_of(20, 0);
   outcome.served = std::move(served);
   return outcome;
@@ -208,7 +208,7 @@ TEST(Judge, ARunWithoutVersionsIsInconclusive) {
 
 TEST(Judge, AProgramThatAcknowledgedNothingDoesNotPassButMayFail) {
   Outcome outcome = outcome_of(0, 0);
-  outcome.programs = measure::Programs{.unanswered = 5};
+  outcome.programs = metrics::Programs{.unanswered = 5};
   outcome.programs->measure("crashes").add(0);
   const scenario::Scenario scenario = expecting({"gone == 0", "missing == 0", "crashes == 0"});
   const Judgement judgement = judge(scenario, outcome);
@@ -235,12 +235,12 @@ TEST(Judge, WithNothingSettledNothingIsJudged) {
 
 TEST(Judge, WhereVersionsShareTheirLuckEachRunIsOneObservation) {
   Outcome outcome;
-  outcome.unit = measure::Unit::run;
+  outcome.unit = metrics::Unit::run;
   outcome.runs = 2;
   for (std::uint32_t run = 0; run < outcome.runs; ++run) add(outcome, 0, 20, run);
   EXPECT_EQ(judge_one("commit_rate >= 99%", outcome).verdict, Verdict::fail) << "two runs are enough";
   outcome = outcome_of(1'000, 0);
-  outcome.unit = measure::Unit::run;
+  outcome.unit = metrics::Unit::run;
   EXPECT_EQ(judge_one("commit_rate >= 50%", outcome).verdict, Verdict::inconclusive) << "one run is not";
   EXPECT_EQ(judge_one("lost == 0", outcome).verdict, Verdict::pass);
 }
@@ -256,7 +256,7 @@ Outcome runs_that_lost(const std::vector<std::uint64_t>& lost, const scenario::S
     if (all.versions.empty())
       all = run;
     else
-      measure::merge(all, std::move(run));
+      metrics::merge(all, std::move(run));
   }
   return all;
 }
@@ -302,7 +302,7 @@ TEST(Judge, WhatOftenFailsInAddedRunsDoesNotHold) {
 
 TEST(Judge, NothingPassesOnNothing) {
   Outcome outcome = outcome_of(0, 20);
-  for (measure::VersionRecord& version : outcome.versions) version.learnings = 0;
+  for (metrics::VersionRecord& version : outcome.versions) version.learnings = 0;
   outcome.messages.sent = outcome.messages.dropped = 90;
   for (const char* that :
        {"messages.redundancy <= 20", "messages.per_version <= 400", "messages.sent <= 1500"}) {
@@ -370,8 +370,8 @@ TEST(Judge, ABoundOnAQuantileShowsThatQuantile) {
 }
 
 TEST(Judge, ATimeThatWasInterruptedIsOnlyALowerBound) {
-  measure::Outcome outcome = outcome_of(1, 0);
-  measure::Tally& detection = outcome.programs.emplace().figures.emplace_back()["detection"];
+  metrics::Outcome outcome = outcome_of(1, 0);
+  metrics::Tally& detection = outcome.programs.emplace().figures.emplace_back()["detection"];
   detection.censor(2 * kSecond);
   EXPECT_EQ(judge_one("detection <= 1s", outcome).why, "it is more than 2s");
   detection.add(3 * kSecond);
@@ -387,7 +387,7 @@ TEST(Judge, TheLeastOfSeveralInterruptedTimesIsALowerBoundToo) {
     return run;
   };
   Outcome outcome = interrupted_after(5 * kSecond);
-  measure::merge(outcome, interrupted_after(2 * kSecond));
+  metrics::merge(outcome, interrupted_after(2 * kSecond));
   EXPECT_THAT(judge(scenario, outcome).expectations.at(0).why, ::testing::StartsWith("it is more than 2s"));
 }
 

@@ -7,8 +7,8 @@
 namespace hearsay::verdict {
 namespace {
 
-Judged judged_recovery(const measure::Recovery& recovery, const std::string& that = "recovery <= 10s") {
-  measure::Outcome outcome = outcome_of(20, 0);
+Judged judged_recovery(const metrics::Recovery& recovery, const std::string& that = "recovery <= 10s") {
+  metrics::Outcome outcome = outcome_of(20, 0);
   outcome.recovery = recovery;
   return judge(expecting({that}), outcome).expectations.at(0);
 }
@@ -39,9 +39,9 @@ TEST(JudgeRecovery, InconclusiveWhereARunEndedBeforeTheFaultsHealed) {
 }
 
 TEST(JudgeRecovery, OfAnInterruptedRunMayYetCome) {
-  measure::Outcome outcome = outcome_of(20, 0);
+  metrics::Outcome outcome = outcome_of(20, 0);
   outcome.interrupted = true;
-  outcome.recovery = measure::Recovery{.longest = kNever};
+  outcome.recovery = metrics::Recovery{.longest = kNever};
   EXPECT_EQ(judge(expecting({"recovery <= 10s"}), outcome).expectations.at(0).verdict, Verdict::inconclusive);
 }
 

@@ -6,10 +6,10 @@
 #include <utility>
 #include <vector>
 
-#include "measure/outcome.hpp"
-#include "programs/checks/kinds.hpp"
-#include "results/verdict/verdict.hpp"
+#include "checks/kinds.hpp"
+#include "metrics/outcome.hpp"
 #include "scenario/scenario.hpp"
+#include "verdict/verdict.hpp"
 
 namespace hearsay::verdict {
 
@@ -23,20 +23,20 @@ inline scenario::Scenario expecting(const std::vector<std::string>& texts) {
   return scenario;
 }
 
-inline measure::VersionRecord committed_after(Duration latency, std::uint32_t run = 0) {
-  measure::VersionRecord version;
+inline metrics::VersionRecord committed_after(Duration latency, std::uint32_t run = 0) {
+  metrics::VersionRecord version;
   version.run = run;
-  version.end = measure::End::committed;
+  version.end = metrics::End::committed;
   version.committed = latency;
   version.required = version.holding = 10;
   version.learnings = 10;
   return version;
 }
 
-inline measure::VersionRecord lost(std::uint32_t run = 0) {
-  measure::VersionRecord version;
+inline metrics::VersionRecord lost(std::uint32_t run = 0) {
+  metrics::VersionRecord version;
   version.run = run;
-  version.end = measure::End::lost;
+  version.end = metrics::End::lost;
   version.required = 10;
   version.holding = 9;
   version.learnings = 9;
@@ -44,26 +44,26 @@ inline measure::VersionRecord lost(std::uint32_t run = 0) {
 }
 
 /// `committed` versions that took a second each, and `missing` lost ones, all of `run`.
-inline void add(measure::Outcome& outcome, std::uint64_t committed, std::uint64_t missing,
+inline void add(metrics::Outcome& outcome, std::uint64_t committed, std::uint64_t missing,
                 std::uint32_t run = 0) {
   outcome.versions.insert(outcome.versions.end(), committed, committed_after(kSecond, run));
   outcome.versions.insert(outcome.versions.end(), missing, lost(run));
 }
 
-inline measure::Outcome outcome_of(std::uint64_t committed, std::uint64_t missing) {
-  measure::Outcome outcome;
+inline metrics::Outcome outcome_of(std::uint64_t committed, std::uint64_t missing) {
+  metrics::Outcome outcome;
   outcome.world = "live";
   outcome.nodes = 10;
   add(outcome, committed, missing);
   return outcome;
 }
 
-inline Judged judge_one(const std::string& that, const measure::Outcome& outcome) {
+inline Judged judge_one(const std::string& that, const metrics::Outcome& outcome) {
   return judge(expecting({that}), outcome).expectations.at(0);
 }
 
 /// A result with one fault, whose scenario and evidence agree.
-inline std::pair<scenario::Scenario, measure::Outcome> with_fault(const measure::Evidence& evidence,
+inline std::pair<scenario::Scenario, metrics::Outcome> with_fault(const metrics::Evidence& evidence,
                                                                   Tick at = 0) {
   scenario::Scenario scenario = expecting({});
   scenario::Fault fault;
@@ -71,7 +71,7 @@ inline std::pair<scenario::Scenario, measure::Outcome> with_fault(const measure:
   fault.kind = evidence.kind;
   fault.window.at = at;
   scenario.faults.push_back(fault);
-  measure::Outcome outcome = outcome_of(20, 0);
+  metrics::Outcome outcome = outcome_of(20, 0);
   outcome.faults.push_back(evidence);
   return {scenario, outcome};
 }

@@ -1,4 +1,4 @@
-#include "results/verdict/stretches.hpp"
+#include "verdict/stretches.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -8,20 +8,20 @@
 #include <tuple>
 #include <vector>
 
-#include "models/live/cluster.hpp"
-#include "models/sim/simulation.hpp"
+#include "http_nodes/cluster.hpp"
+#include "sim/simulation.hpp"
 #include "tests/support/fisher.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay {
 namespace {
 
-measure::Outcome live_outcome(const std::string& toml) {
+metrics::Outcome live_outcome(const std::string& toml) {
   engine::Observer observer;
-  return live::run(testing::written(toml), observer);
+  return http_nodes::run(testing::written(toml), observer);
 }
 
-measure::Outcome sim_outcome(const std::string& toml) {
+metrics::Outcome sim_outcome(const std::string& toml) {
   engine::Observer observer;
   return sim::run(testing::written(toml), observer);
 }
@@ -64,8 +64,8 @@ class SameSeed : public ::testing::TestWithParam<std::tuple<std::size_t, int>> {
 };
 
 TEST_P(SameSeed, SameLearningsMessagesAndHits) {
-  const measure::Outcome live = live_outcome(toml());
-  const measure::Outcome sim = sim_outcome(toml());
+  const metrics::Outcome live = live_outcome(toml());
+  const metrics::Outcome sim = sim_outcome(toml());
   EXPECT_EQ(to_string(live.learned_digest), to_string(sim.learned_digest));
   EXPECT_EQ(live.messages.sent, sim.messages.sent);
   EXPECT_EQ(live.messages.delivered, sim.messages.delivered);
@@ -113,8 +113,8 @@ fault = [{{ name = "loss", kind = "drop", probability = "60%" }}]
 /// pairs of seeds. The bound proves the point: 500 versions refute a rate that is off by 0.12.
 TEST(DifferentSeedsStatistics, CommitRatesAgree) {
   const std::string times = "gossip.interval = \"5ms\"\npublish.interval = \"3ms\"";
-  const measure::Summary live = measure::summarize(live_outcome(lossy(11, 500, times)));
-  const measure::Summary sim = measure::summarize(sim_outcome(lossy(12, 20'000, times)));
+  const metrics::Summary live = metrics::summarize(live_outcome(lossy(11, 500, times)));
+  const metrics::Summary sim = metrics::summarize(sim_outcome(lossy(12, 20'000, times)));
   const double p_value =
       testing::fisher_p_value(live.committed, live.published, sim.committed, sim.published);
   fmt::print("  committed live {} of {}, sim {} of {}: p-value {:.3g}\n", live.committed, live.published,
@@ -123,8 +123,8 @@ TEST(DifferentSeedsStatistics, CommitRatesAgree) {
 }
 
 /// Latencies of what committed.
-std::vector<Duration> latencies(const measure::Outcome& outcome) {
-  std::vector<Duration> all = measure::summarize(outcome).latencies;
+std::vector<Duration> latencies(const metrics::Outcome& outcome) {
+  std::vector<Duration> all = metrics::summarize(outcome).latencies;
   std::erase(all, kNever);
   return all;
 }
@@ -142,7 +142,7 @@ publish.interval = "10ms"
 /// try.
 TEST(DifferentSeedsStatistics, LatenciesAgree) {
   constexpr Duration kStalled = 10 * kMillisecond;
-  measure::Outcome live = live_outcome(lossy(13, 400, kTimes));
+  metrics::Outcome live = live_outcome(lossy(13, 400, kTimes));
   if (live.lag->p99 > kStalled) live = live_outcome(lossy(13, 400, kTimes));
   if (live.lag->p99 > kStalled)
     GTEST_SKIP() << "the machine stalled: one timer in a hundred was late by " << milliseconds(live.lag->p99)
@@ -150,8 +150,8 @@ TEST(DifferentSeedsStatistics, LatenciesAgree) {
   const std::vector<Duration> lives = latencies(live);
   const std::vector<Duration> sims = latencies(sim_outcome(lossy(12, 20'000, kTimes)));
   for (const double share : {0.1, 0.25, 0.5, 0.75, 0.9}) {
-    const double here = milliseconds(measure::quantile(lives, share));
-    const double there = milliseconds(measure::quantile(sims, share));
+    const double here = milliseconds(metrics::quantile(lives, share));
+    const double there = milliseconds(metrics::quantile(sims, share));
     fmt::print("  p{:.0f}: live {:.1f} ms, sim {:.1f} ms\n", share * 100, here, there);
     EXPECT_LE(std::abs(here - there), 3 + 0.05 * there) << share;
   }

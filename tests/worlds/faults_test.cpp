@@ -6,17 +6,17 @@
 #include <string>
 #include <vector>
 
-#include "models/live/cluster.hpp"
-#include "models/sim/simulation.hpp"
+#include "http_nodes/cluster.hpp"
+#include "sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay {
 namespace {
 
-measure::Outcome outcome_of(const std::string& world, const std::string& toml) {
+metrics::Outcome outcome_of(const std::string& world, const std::string& toml) {
   engine::Observer observer;
   const scenario::Scenario scenario = testing::written(toml);
-  return world == "sim" ? sim::run(scenario, observer) : live::run(scenario, observer);
+  return world == "sim" ? sim::run(scenario, observer) : http_nodes::run(scenario, observer);
 }
 
 struct Case {
@@ -61,8 +61,8 @@ const std::vector<Case> kOrdered = {
 };
 
 void expect_the_same(const std::string& toml) {
-  const measure::Outcome live = outcome_of("live", toml);
-  const measure::Outcome sim = outcome_of("sim", toml);
+  const metrics::Outcome live = outcome_of("live", toml);
+  const metrics::Outcome sim = outcome_of("sim", toml);
   EXPECT_EQ(to_string(live.learned_digest), to_string(sim.learned_digest));
   EXPECT_EQ(live.messages.sent, sim.messages.sent);
   EXPECT_EQ(live.messages.delivered, sim.messages.delivered);
@@ -70,7 +70,7 @@ void expect_the_same(const std::string& toml) {
   EXPECT_EQ(live.messages.duplicated, sim.messages.duplicated);
   EXPECT_EQ(live.messages.delayed, sim.messages.delayed);
   EXPECT_EQ(live.messages.rejected, sim.messages.rejected);
-  for (const measure::Outcome* outcome : {&live, &sim}) {
+  for (const metrics::Outcome* outcome : {&live, &sim}) {
     EXPECT_EQ(outcome->messages.failed, 0U);
     EXPECT_EQ(outcome->messages.in_flight, 0U);
     EXPECT_EQ(outcome->messages.foreign, 0U);

@@ -5,8 +5,8 @@
 
 #include <string>
 
-#include "models/live/cluster.hpp"
-#include "models/sim/simulation.hpp"
+#include "http_nodes/cluster.hpp"
+#include "sim/simulation.hpp"
 #include "tests/support/written.hpp"
 
 namespace hearsay {
@@ -40,10 +40,10 @@ kind = ")") + GetParam().kind +
 
 TEST_P(FaultOnNodes, HasTheSameEvidenceInBothWorlds) {
   engine::Observer observer;
-  const measure::Outcome sim = sim::run(scenario(), observer);
-  const measure::Outcome live = live::run(scenario(), observer);
-  const measure::Evidence& here = sim.faults.at(1);
-  const measure::Evidence& there = live.faults.at(1);
+  const metrics::Outcome sim = sim::run(scenario(), observer);
+  const metrics::Outcome live = http_nodes::run(scenario(), observer);
+  const metrics::Evidence& here = sim.faults.at(1);
+  const metrics::Evidence& there = live.faults.at(1);
   EXPECT_GT(here.hit, 0U);
   EXPECT_EQ(here.eligible, there.eligible);
   EXPECT_EQ(here.hit, there.hit);
@@ -81,7 +81,8 @@ publish = { versions = 8, interval = "25ms", deadline = "1s" }
 fault = [{ kind = "pause", nodes = [2, 4], at = "5ms", for = "300ms" }])");
   engine::Observer observer;
   const auto simulated = static_cast<double>(sim::run(scenario, observer).messages.sent);
-  EXPECT_NEAR(static_cast<double>(live::run(scenario, observer).messages.sent), simulated, 0.03 * simulated);
+  EXPECT_NEAR(static_cast<double>(http_nodes::run(scenario, observer).messages.sent), simulated,
+              0.03 * simulated);
 }
 
 }  // namespace

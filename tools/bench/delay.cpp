@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "measure/outcome.hpp"
-#include "models/live/cluster.hpp"
+#include "http_nodes/cluster.hpp"
+#include "metrics/outcome.hpp"
 #include "runner/load.hpp"
 
 namespace hearsay::bench {
@@ -27,10 +27,10 @@ fault = [{{ name = "constant", kind = "delay", delay = "{}us" }}]
 void measure_one(Duration delay) {
   engine::Observer nobody;
   const scenario::Scenario scenario = runner::load_text(fmt::format(kOneMessageAVersion, delay), "delay", {});
-  const measure::Summary summary = measure::summarize(live::run(scenario, nobody));
+  const metrics::Summary summary = metrics::summarize(http_nodes::run(scenario, nobody));
   std::vector<double> excess;
   for (const double share : {0.5, 0.99, 1.0})
-    excess.push_back(milliseconds(measure::quantile(summary.latencies, share) - delay));
+    excess.push_back(milliseconds(metrics::quantile(summary.latencies, share) - delay));
   if (summary.latencies.front() < delay) throw std::runtime_error("a message came before its delay was over");
   fmt::print("{:9.0f} {:9} {:9.3f} {:9.3f} {:9.3f}\n", milliseconds(delay), summary.latencies.size(),
              excess[0], excess[1], excess[2]);

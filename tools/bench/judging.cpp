@@ -8,10 +8,10 @@
 #include <map>
 #include <vector>
 
-#include "programs/checks/checks.hpp"
-#include "programs/timeline.hpp"
-#include "programs/workload/map.hpp"
+#include "checks/checks.hpp"
+#include "harness/timeline.hpp"
 #include "runner/load.hpp"
+#include "workload/map.hpp"
 
 namespace hearsay::bench {
 namespace {
@@ -29,9 +29,9 @@ double seconds_to_judge(bool is_map, std::uint32_t operations) {
       "judging", {});
   const auto begin = std::chrono::steady_clock::now();
   history::History history(scenario, true);
-  measure::Programs found;
+  metrics::Programs found;
   checks::Checks checks(scenario, history, found);
-  programs::Timeline timeline(scenario, history);
+  harness::Timeline timeline(scenario, history);
   history.tell(timeline);
   for (NodeId node = 0; node < kJudgedNodes; ++node)
     for (const auto what : {history::NodeChange::What::starts, history::NodeChange::What::ready})

@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "models/live/cluster.hpp"
+#include "http_nodes/cluster.hpp"
 #include "runner/load.hpp"
 #include "tools/bench/contestant.hpp"
 #include "tools/bench/exchange.hpp"
@@ -48,7 +48,7 @@ class Stopwatch final : public engine::Observer {
             to_.connections - from_.connections, ready_cpu_s_};
   }
 
-  const live::Cluster* cluster = nullptr;
+  const http_nodes::Cluster* cluster = nullptr;
 
  private:
   struct Reading {
@@ -70,7 +70,7 @@ Sample run_live_world(unsigned nodes, std::uint64_t messages) {
   const std::uint64_t warm_up = warm_up_messages(nodes);
   const scenario::Scenario scenario = scenario_of(nodes, warm_up + messages);
   Stopwatch stopwatch(warm_up);
-  live::Cluster cluster(scenario, stopwatch);
+  http_nodes::Cluster cluster(scenario, stopwatch);
   stopwatch.cluster = &cluster;
   cluster.run();
   return stopwatch.sample();

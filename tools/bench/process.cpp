@@ -11,7 +11,7 @@
 #include <fstream>
 #include <stdexcept>
 #include <system_error>
-#include "programs/host/virtual_clock.hpp"
+#include "host/virtual_clock.hpp"
 
 namespace hearsay::bench {
 

@@ -12,10 +12,10 @@
 
 #include "base/text.hpp"
 #include "cli/input/load.hpp"
-#include "programs/host/calls/table.hpp"
-#include "programs/host/folder.hpp"
-#include "programs/host/guard.hpp"
-#include "programs/programs.hpp"
+#include "harness/programs.hpp"
+#include "host/folder.hpp"
+#include "host/guard.hpp"
+#include "host/syscalls/table.hpp"
 #include "tools/bench/process.hpp"
 #include "tools/bench/servers.hpp"
 
@@ -61,7 +61,7 @@ void measure_shares(const ProgramsPlan& plan, const std::string& file) {
   scenario::Scenario scenario = cli::load({file}, plan.settings).at(0);
   scenario.programs.time = "virtual";
   engine::Observer nobody;
-  programs::run(scenario, nobody);  // fills caches, and finds the program behind a wrapper
+  harness::run(scenario, nobody);  // fills caches, and finds the program behind a wrapper
   const std::vector<std::uint64_t> calls = counts_of_calls();
   std::vector<double> rates;
   std::vector<double> shares;
@@ -71,7 +71,7 @@ void measure_shares(const ProgramsPlan& plan, const std::string& file) {
     const double own_before = processor_seconds(RUSAGE_SELF);
     const double nodes_before = processor_seconds(RUSAGE_CHILDREN);
     for (scenario.seed = 1; scenario.seed <= plan.runs; ++scenario.seed) {
-      const measure::Messages sent = programs::run(scenario, nobody).messages;
+      const metrics::Messages sent = harness::run(scenario, nobody).messages;
       messages += sent.sent;
       bytes += sent.bytes;
     }

@@ -12,9 +12,9 @@
 
 #include "base/text.hpp"
 
-#include "programs/host/folder.hpp"
-#include "programs/host/guard.hpp"
-#include "search/generate.hpp"
+#include "host/folder.hpp"
+#include "host/guard.hpp"
+#include "testgen/generate.hpp"
 
 #include "tools/bench/process.hpp"
 
@@ -40,7 +40,7 @@ double hits_per_second(const std::string& hearsay, const std::string& server, un
   double hits = 0;
   for (unsigned number = 0; number < runs; ++number) {
     run_command(fmt::format("{} init --node {} --nodes 6 --with search --seed {} - > {}", hearsay,
-                            shell_word(server), search::seed_of_run(1, number), file));
+                            shell_word(server), testgen::seed_of_run(1, number), file));
     seconds += cost_of_command(fmt::format("{} run {} --repeat 1 --set clients.budget=1000000000 --json {}",
                                            hearsay, file, shell_word(result)));
     const nlohmann::json all = nlohmann::json::parse(std::ifstream(result));

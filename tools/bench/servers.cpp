@@ -6,7 +6,7 @@
 
 #include "base/errors.hpp"
 #include "cli/input/load.hpp"
-#include "programs/programs.hpp"
+#include "harness/programs.hpp"
 #include "tools/bench/process.hpp"
 
 namespace hearsay::bench {
@@ -24,7 +24,7 @@ CostOfRun cost_of_run(scenario::Scenario scenario, Duration length) {
   scenario.run.length = length;
   engine::Observer nobody;
   const double before = used();
-  const Duration passed = programs::run(scenario, nobody).duration;
+  const Duration passed = harness::run(scenario, nobody).duration;
   return {used() - before, static_cast<double>(passed) / kSecond};
 }
 

@@ -8,9 +8,9 @@
 #include <optional>
 
 #include "cli/input/load.hpp"
-#include "models/live/cluster.hpp"
-#include "results/report/figures.hpp"
-#include "results/report/table.hpp"
+#include "http_nodes/cluster.hpp"
+#include "report/figures.hpp"
+#include "report/table.hpp"
 #include "runner/load.hpp"
 #include "tools/study/pair.hpp"
 
@@ -23,12 +23,12 @@ std::string in_ms(const std::optional<Duration>& span) {
   return span ? fmt::format("{:.1f}", milliseconds(*span)) : "lost";
 }
 
-std::vector<std::string> row_of(const measure::Outcome& outcome) {
-  const measure::Summary summary = measure::summarize(outcome);
+std::vector<std::string> row_of(const metrics::Outcome& outcome) {
+  const metrics::Summary summary = metrics::summarize(outcome);
   std::vector<std::string> cells = {outcome.world, fmt::format("{}/{}", summary.committed, summary.published),
                                     fmt::format("{:.1f}%", 100.0 * static_cast<double>(summary.committed) /
                                                                static_cast<double>(summary.published))};
-  for (const double share : kShares) cells.push_back(in_ms(measure::latency(summary, share)));
+  for (const double share : kShares) cells.push_back(in_ms(metrics::latency(summary, share)));
   cells.push_back(fmt::format("{}", outcome.messages.sent));
   cells.push_back(fmt::format("{:.3f}%", 100 * summary.coverage));
   return cells;
@@ -37,13 +37,13 @@ std::vector<std::string> row_of(const measure::Outcome& outcome) {
 /// Says for each quantile how much later versions commit in the live world, and whether that is within 3 ms +
 /// 5%.
 std::string later(const Pair& pair) {
-  const measure::Summary live = measure::summarize(pair.live);
-  const measure::Summary sim = measure::summarize(pair.sim);
+  const metrics::Summary live = metrics::summarize(pair.live);
+  const metrics::Summary sim = metrics::summarize(pair.sim);
   std::string text;
   bool close = true;
   for (const double share : kShares) {
-    const auto a = measure::latency(live, share);
-    const auto b = measure::latency(sim, share);
+    const auto a = metrics::latency(live, share);
+    const auto b = metrics::latency(sim, share);
     close &= a.has_value() == b.has_value();
     if (!a || !b) continue;
     const double more = milliseconds(*a - *b);
@@ -63,7 +63,7 @@ void print_pair(const Pair& pair, std::uint32_t repeat) {
                        {"p99 ms", Align::right},
                        {"sent", Align::right},
                        {"coverage", Align::right}});
-  for (const measure::Outcome* outcome : {&pair.live, &pair.sim}) table.add(row_of(*outcome));
+  for (const metrics::Outcome* outcome : {&pair.live, &pair.sim}) table.add(row_of(*outcome));
   const std::uint64_t seed = pair.scenario.seed;
   fmt::print("\n{}: {} nodes, seeds {}..{}\n{}", pair.scenario.name, pair.scenario.cluster.nodes, seed,
              seed + repeat - 1, table.text("  ", 120));
@@ -87,11 +87,11 @@ void print_idle() {
       "cluster.nodes = 1\ngossip.rounds = 0\n"
       "publish = { versions = 200, interval = \"5ms\", deadline = \"1s\" }\n";
   engine::Observer nobody;
-  const measure::Summary summary =
-      measure::summarize(live::run(runner::load_text(kIdle, "idle", {}), nobody));
+  const metrics::Summary summary =
+      metrics::summarize(http_nodes::run(runner::load_text(kIdle, "idle", {}), nobody));
   fmt::print("live's own cost of a message, idle: p50 {:.2f} ms, p99 {:.2f} ms\n",
-             milliseconds(measure::quantile(summary.latencies, 0.5)),
-             milliseconds(measure::quantile(summary.latencies, 0.99)));
+             milliseconds(metrics::quantile(summary.latencies, 0.5)),
+             milliseconds(metrics::quantile(summary.latencies, 0.99)));
   std::fflush(stdout);
 }
 

@@ -10,16 +10,16 @@
 
 #include "base/random.hpp"
 #include "cli/print.hpp"
-#include "questions/compare.hpp"
-#include "questions/standing.hpp"
-#include "results/regression/decide.hpp"
-#include "results/regression/samples.hpp"
-#include "results/verdict/beta.hpp"
-#include "results/verdict/verdict.hpp"
+#include "compare/compare.hpp"
+#include "compare/standing.hpp"
+#include "regression/decide.hpp"
+#include "regression/samples.hpp"
 #include "runner/at_once.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
 #include "runner/runner.hpp"
+#include "verdict/beta.hpp"
+#include "verdict/verdict.hpp"
 
 namespace hearsay::study {
 namespace {
@@ -114,13 +114,13 @@ constexpr Planted kPlanted[] = {
     {"gossip.interval=1050ms", false},
 };
 
-measure::Outcome outcome_of(const scenario::Scenario& scenario, std::uint32_t runs, std::uint32_t jobs) {
+metrics::Outcome outcome_of(const scenario::Scenario& scenario, std::uint32_t runs, std::uint32_t jobs) {
   runner::LocalRunner local(jobs);
   return runner::run_merged(local, scenario, runs).value();
 }
 
-std::vector<std::string> worse(const scenario::Scenario& before, const measure::Outcome& then,
-                               const scenario::Scenario& now, const measure::Outcome& today, double error) {
+std::vector<std::string> worse(const scenario::Scenario& before, const metrics::Outcome& then,
+                               const scenario::Scenario& now, const metrics::Outcome& today, double error) {
   const regression::Samples figures = regression::samples_of(before, then);
   std::vector<std::string> all;
   for (const regression::Change& change :
@@ -160,20 +160,20 @@ bool errs_no_more_with_looks(std::uint32_t comparisons) {
   std::vector<char> alarms(comparisons);
   std::vector<char> extended(comparisons);
   runner::for_each_at_once(comparisons, 1, [&](std::size_t number) {
-    std::vector<questions::Variant> rows(3, {{}, scenario});
+    std::vector<compare::Variant> rows(3, {{}, scenario});
     for (std::size_t i = 0; i < rows.size(); ++i)
-      rows[i].scenario.seed = 1 + (number * rows.size() + i) * questions::kMostComparedRuns;
+      rows[i].scenario.seed = 1 + (number * rows.size() + i) * compare::kMostComparedRuns;
     runner::LocalRunner local(1);
-    report::Comparison comparison = {.rows = {}, .looks = questions::kLooks};
-    for (const runner::Runs& row : questions::run_until_decided(local, rows, {.error = kError}))
+    report::Comparison comparison = {.rows = {}, .looks = compare::kLooks};
+    for (const runner::Runs& row : compare::run_until_decided(local, rows, {.error = kError}))
       comparison.rows.push_back(
           {.result = {scenario, row.outcome.value(), verdict::judge(scenario, row.outcome.value())}});
-    questions::set_against(comparison, 0, kError);
+    compare::set_against(comparison, 0, kError);
     const auto is_worse = [](const report::Row& row) {
       return row.standing && row.standing->is == report::Standing::Is::worse;
     };
     alarms[number] = std::ranges::any_of(comparison.rows, is_worse) ? 1 : 0;
-    extended[number] = comparison.rows.front().result.outcome.runs > questions::kFirstLook ? 1 : 0;
+    extended[number] = comparison.rows.front().result.outcome.runs > compare::kFirstLook ? 1 : 0;
   });
   const auto count = static_cast<std::uint64_t>(std::ranges::count(alarms, 1));
   cli::print(
@@ -185,7 +185,7 @@ bool errs_no_more_with_looks(std::uint32_t comparisons) {
 
 bool finds_what_is_worse(std::uint32_t runs) {
   const scenario::Scenario before = runner::load_text(kCluster, "cluster.toml", {});
-  const measure::Outcome then = outcome_of(before, runs, runner::processors());
+  const metrics::Outcome then = outcome_of(before, runs, runner::processors());
   bool right = true;
   for (const auto& [setting, is_worse] : kPlanted) {
     const scenario::Scenario now = runner::load_text(kCluster, "cluster.toml", {setting});

@@ -3,35 +3,35 @@
 #include <algorithm>
 #include <utility>
 
-#include "models/live/cluster.hpp"
-#include "models/sim/simulation.hpp"
+#include "http_nodes/cluster.hpp"
+#include "sim/simulation.hpp"
 
 namespace hearsay::study {
 namespace {
 
-std::uint64_t commits(const measure::Outcome& outcome) {
-  return static_cast<std::uint64_t>(std::ranges::count(outcome.versions, measure::End::committed,
+std::uint64_t commits(const metrics::Outcome& outcome) {
+  return static_cast<std::uint64_t>(std::ranges::count(outcome.versions, metrics::End::committed,
                                                        [](const auto& version) { return version.end; }));
 }
 
-bool same_hits(const measure::Outcome& a, const measure::Outcome& b) {
+bool same_hits(const metrics::Outcome& a, const metrics::Outcome& b) {
   return std::ranges::equal(a.faults, b.faults, [](const auto& one, const auto& other) {
     return one.eligible == other.eligible && one.hit == other.hit;
   });
 }
 
-void compare(Pair& pair, const measure::Outcome& live, const measure::Outcome& sim) {
+void compare(Pair& pair, const metrics::Outcome& live, const metrics::Outcome& sim) {
   if (live.learned_digest != sim.learned_digest) return;
   ++pair.same_nodes;
   pair.same +=
       commits(live) == commits(sim) && live.messages.sent == sim.messages.sent && same_hits(live, sim);
 }
 
-void add(measure::Outcome& all, measure::Outcome&& next) {
+void add(metrics::Outcome& all, metrics::Outcome&& next) {
   if (all.versions.empty())
     all = std::move(next);
   else
-    measure::merge(all, std::move(next));
+    metrics::merge(all, std::move(next));
 }
 
 }  // namespace
@@ -41,8 +41,8 @@ Pair run_pair(const scenario::Scenario& scenario, std::uint32_t repeat) {
   Pair pair = {.scenario = scenario, .live = {}, .sim = {}};
   scenario::Scenario seeded = scenario;
   for (std::uint32_t run = 0; run < repeat; ++run, ++seeded.seed) {
-    measure::Outcome live = live::run(seeded, nobody);
-    measure::Outcome sim = sim::run(seeded, nobody);
+    metrics::Outcome live = http_nodes::run(seeded, nobody);
+    metrics::Outcome sim = sim::run(seeded, nobody);
     compare(pair, live, sim);
     add(pair.live, std::move(live));
     add(pair.sim, std::move(sim));

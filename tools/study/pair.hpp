@@ -5,15 +5,15 @@
 #include <cstdint>
 #include <optional>
 
-#include "measure/outcome.hpp"
+#include "metrics/outcome.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::study {
 
 struct Pair {
   scenario::Scenario scenario;
-  measure::Outcome live;   ///< all runs, merged
-  measure::Outcome sim;    ///< the same
+  metrics::Outcome live;   ///< all runs, merged
+  metrics::Outcome sim;    ///< the same
   std::uint32_t same = 0;  ///< runs in which both worlds had the same learnings, commits, sends and hits
   std::uint32_t same_nodes = 0;  ///< runs in which at least the same nodes learned the same versions
 };

@@ -6,11 +6,11 @@
 
 #include "cli/input/variants.hpp"
 #include "cli/print.hpp"
-#include "results/regression/amounts.hpp"
-#include "results/regression/decide.hpp"
-#include "results/regression/unpaired_test.hpp"
-#include "results/store/store.hpp"
+#include "regression/amounts.hpp"
+#include "regression/decide.hpp"
+#include "regression/unpaired_test.hpp"
 #include "runner/at_once.hpp"
+#include "store/store.hpp"
 
 namespace hearsay::study {
 namespace {
@@ -25,9 +25,9 @@ struct Pool {
   std::vector<std::vector<Duration>> latencies;
 };
 
-Pool pool_of(const scenario::Scenario& scenario, const measure::Outcome& outcome) {
+Pool pool_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
   Pool pool = {regression::samples_of(scenario, outcome), std::vector<std::vector<Duration>>(outcome.runs)};
-  for (const measure::VersionRecord& version : outcome.versions)
+  for (const metrics::VersionRecord& version : outcome.versions)
     pool.latencies[version.run].push_back(version.latency());
   // Rows that cannot differ only cost time.
   std::erase_if(pool.figures.facts, [](const auto& each) { return std::ranges::min(each.second) == 1; });
@@ -80,7 +80,7 @@ Samples figures_of_picks(const Pool& pool, std::span<const std::size_t> picks, c
     return row;
   };
   for (const auto& [name, share] : regression::kPace) {
-    const Duration own = measure::quantile(all, share);
+    const Duration own = metrics::quantile(all, share);
     if (before == nullptr && own != kNever) figures.pace[name] = {own, within(static_cast<double>(own))};
     if (before == nullptr || !before->pace.contains(name)) continue;
     const auto old = static_cast<double>(before->pace.at(name).latency);

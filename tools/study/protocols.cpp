@@ -6,8 +6,8 @@
 #include <string>
 
 #include "cli/print.hpp"
-#include "engine/protocol/protocols.hpp"
-#include "results/report/table.hpp"
+#include "gossip/protocol/protocols.hpp"
+#include "report/table.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
 
@@ -17,7 +17,7 @@ namespace {
 constexpr int kLosses[] = {0, 10, 30, 50};  // percent
 
 /// Runs of one version each, merged.
-measure::Outcome outcome_of(std::string_view protocol, NodeId nodes, int loss) {
+metrics::Outcome outcome_of(std::string_view protocol, NodeId nodes, int loss) {
   const scenario::Scenario scenario =
       runner::load_text(fmt::format("world = \"sim\"\ncluster.nodes = {}\ngossip.protocol = \"{}\"\n"
                                     "publish = {{ versions = 1, deadline = \"60s\" }}\n"
@@ -34,11 +34,11 @@ std::string seconds(const std::optional<Duration>& latency) {
 }
 
 /// "95%, 7.1 / 9.8": the commit rate, then the median and the 99 % quantile of the latency, in seconds.
-std::string reach(const measure::Summary& summary) {
+std::string reach(const metrics::Summary& summary) {
   const std::uint64_t rate = 100 * summary.committed / summary.published;
-  const auto middle = measure::latency(summary, 0.5);
+  const auto middle = metrics::latency(summary, 0.5);
   if (!middle) return fmt::format("{}%", rate);
-  return fmt::format("{}%, {} / {}", rate, seconds(middle), seconds(measure::latency(summary, 0.99)));
+  return fmt::format("{}%, {} / {}", rate, seconds(middle), seconds(metrics::latency(summary, 0.99)));
 }
 
 /// "15" or "12..19"
@@ -62,8 +62,8 @@ void run_protocols(const std::vector<NodeId>& clusters) {
       std::vector<double> messages;
       std::vector<double> bytes;
       for (const int loss : kLosses) {
-        const measure::Outcome outcome = outcome_of(kind.declaration.name, nodes, loss);
-        row.push_back(reach(measure::summarize(outcome)));
+        const metrics::Outcome outcome = outcome_of(kind.declaration.name, nodes, loss);
+        row.push_back(reach(metrics::summarize(outcome)));
         const double of_each = static_cast<double>(outcome.runs) * nodes;
         messages.push_back(static_cast<double>(outcome.messages.sent) / of_each);
         bytes.push_back(static_cast<double>(outcome.messages.bytes) / of_each);

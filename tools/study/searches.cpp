@@ -11,10 +11,10 @@
 #include "cli/input/variants.hpp"
 #include "cli/input/vary.hpp"
 #include "cli/print.hpp"
-#include "models/theory/commit_chance.hpp"
-#include "questions/limit.hpp"
+#include "compare/limit.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
+#include "sim/theory/commit_chance.hpp"
 
 namespace hearsay::study {
 namespace {
@@ -74,13 +74,13 @@ std::vector<std::optional<std::pair<double, double>>> search_along(const Curve& 
   constexpr std::uint64_t kSeeds = 10'000'000'000;
   runner::LocalRunner local;
   const cli::Axis axis = cli::parse_axis(curve.vary);
-  std::vector<questions::Variant> rows =
+  std::vector<compare::Variant> rows =
       cli::variants_of_text(curve.scenario, "cluster.toml", cli::grid({axis}));
   std::vector<std::optional<std::pair<double, double>>> all;
   for (std::uint32_t i = 0; i < searches; ++i) {
-    for (questions::Variant& row : rows) row.scenario.seed = 1 + i * kSeeds;
+    for (compare::Variant& row : rows) row.scenario.seed = 1 + i * kSeeds;
     const report::Limit limit =
-        questions::search_limit(local, axis.key, rows, {.until = curve.until, .next_fanout = false});
+        compare::search_limit(local, axis.key, rows, {.until = curve.until, .next_fanout = false});
     const auto found = report::breaking(limit.rows);
     all.emplace_back();
     if (found) all.back() = std::minmax({std::stod(found->holds), std::stod(found->fails)});

@@ -8,10 +8,10 @@
 #include <optional>
 
 #include "cli/print.hpp"
-#include "programs/host/guard.hpp"
-#include "results/verdict/unchecked.hpp"
+#include "host/guard.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
+#include "verdict/unchecked.hpp"
 
 namespace hearsay::study {
 namespace {
@@ -108,13 +108,13 @@ struct SerfFigures {
 
 SerfFigures measured(const scenario::Scenario& scenario, std::uint32_t runs) {
   runner::LocalRunner local;
-  const measure::Summary summary = measure::summarize(runner::run_merged(local, scenario, runs).value());
+  const metrics::Summary summary = metrics::summarize(runner::run_merged(local, scenario, runs).value());
   const auto points = [&](auto count) {
     return 100 * static_cast<double>(count) / static_cast<double>(summary.latencies.size());
   };
   return {points(std::ranges::upper_bound(summary.latencies, 30 * kSecond) - summary.latencies.begin()),
-          points(summary.committed), measure::latency(summary, 0.5), measure::latency(summary, 0.9),
-          measure::latency(summary, 0.99)};
+          points(summary.committed), metrics::latency(summary, 0.5), metrics::latency(summary, 0.9),
+          metrics::latency(summary, 0.99)};
 }
 
 std::string cells_of(const SerfFigures& figures) {

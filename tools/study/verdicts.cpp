@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "cli/print.hpp"
-#include "results/verdict/beta.hpp"
-#include "results/verdict/demand.hpp"
+#include "verdict/beta.hpp"
+#include "verdict/demand.hpp"
 
 namespace hearsay::study {
 namespace {
@@ -20,13 +20,13 @@ constexpr std::uint32_t kVersions = 20;
 constexpr std::uint32_t kMostRuns = 200;
 
 /// If `shared`, either all versions of the run commit or none.
-void add_run(measure::Outcome& outcome, double chance, bool shared, std::mt19937_64& random) {
+void add_run(metrics::Outcome& outcome, double chance, bool shared, std::mt19937_64& random) {
   std::bernoulli_distribution commits(chance);
   const bool all = commits(random);
   for (std::uint32_t i = 0; i < kVersions; ++i) {
-    measure::VersionRecord version{.run = outcome.runs - 1};
+    metrics::VersionRecord version{.run = outcome.runs - 1};
     const bool committed = shared ? all : commits(random);
-    version.end = committed ? measure::End::committed : measure::End::lost;
+    version.end = committed ? metrics::End::committed : metrics::End::lost;
     version.committed = committed ? 0 : kNever;
     outcome.versions.push_back(version);
   }
@@ -35,8 +35,8 @@ void add_run(measure::Outcome& outcome, double chance, bool shared, std::mt19937
 /// Adds runs until the verdict is sure, as `hearsay run` does.
 Verdict command(double chance, bool shared, std::mt19937_64& random) {
   const verdict::Condition condition = scenario::parse_condition("commit_rate >= 95%", {}, {});
-  measure::Outcome outcome;
-  outcome.unit = shared ? measure::Unit::run : measure::Unit::version;
+  metrics::Outcome outcome;
+  outcome.unit = shared ? metrics::Unit::run : metrics::Unit::version;
   outcome.sequential = true;
   for (std::uint32_t next = 1; outcome.runs <= kMostRuns; ++outcome.runs) {
     add_run(outcome, chance, shared, random);

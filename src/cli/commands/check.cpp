@@ -29,23 +29,23 @@
 #include "cli/print.hpp"
 #include "cli/runs/check_runs.hpp"
 #include "cli/runs/other_hearsay.hpp"
-#include "questions/check.hpp"
-#include "questions/compared_runs.hpp"
-#include "results/baseline/baseline.hpp"
-#include "results/regression/unpaired_test.hpp"
-#include "results/report/layout.hpp"
+#include "compare/check.hpp"
+#include "compare/compared_runs.hpp"
+#include "regression/unpaired_test.hpp"
+#include "report/layout.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/worlds.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/keys.hpp"
 #include "scenario/mount_date.hpp"
+#include "store/baseline/baseline.hpp"
 
 namespace hearsay::cli {
 namespace {
 
 using baseline::Baseline;
-using questions::Comparison;
+using compare::Comparison;
 using scenario::Scenario;
 
 constexpr std::uint32_t kRunsOfACheck = 1'000;
@@ -94,7 +94,7 @@ std::vector<Comparison> work_of(const std::vector<std::string>& paths, const Ove
     all.push_back({std::move(scenario), std::move(keys), options.repeat.value_or(runs)});
     all.back().adds_runs = !options.repeat && !all.back().scenario.programs.command.empty();
     all.back().scenario.programs.is_checked = true;
-    all.back().set = questions::watch_traffic(all.back().scenario);
+    all.back().set = compare::watch_traffic(all.back().scenario);
   }
   if (!problems.empty()) throw InputError(std::move(problems));
   return all;
@@ -209,7 +209,7 @@ int check(const CheckOptions& options) {
   } else {
     const Baseline baseline = baseline::read(options.baseline);
     follow_worlds(baseline, options, all);
-    questions::attach_baseline(baseline, options, all);
+    compare::attach_baseline(baseline, options, all);
     tell_missing(baseline, all, options);
   }
   all.insert(all.end(), others.begin(), others.end());

@@ -17,17 +17,17 @@
 #include "cli/input/variants.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/rows.hpp"
-#include "models/theory/commit_chance.hpp"
-#include "questions/compare.hpp"
-#include "questions/compared_runs.hpp"
-#include "results/regression/unpaired_test.hpp"
-#include "results/report/comparison.hpp"
-#include "results/verdict/verdict.hpp"
+#include "compare/compare.hpp"
+#include "compare/compared_runs.hpp"
+#include "regression/unpaired_test.hpp"
+#include "report/comparison.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/repeat.hpp"
 #include "runner/runner.hpp"
 #include "runner/worlds.hpp"
+#include "sim/theory/commit_chance.hpp"
+#include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -96,7 +96,7 @@ std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std
       options.rows.outputs.say_line(fmt::format("undecided after {} runs; going on to {}", made, next));
   };
   if (adds_runs(variants, options))
-    return questions::run_until_decided(
+    return compare::run_until_decided(
         local, variants, {.reference = reference, .has_gate = options.rows.gate, .goes_on = goes_on},
         listener);
 
@@ -104,19 +104,19 @@ std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std
       options.repeat ? *options.repeat
                      : runs_for(local, variants[reference].scenario, variants.size(), options.quiet);
   runner::check_that_it_fits(variants.front().scenario, runs);
-  return questions::run_equally_often(local, variants, runs, listener);
+  return compare::run_equally_often(local, variants, runs, listener);
 }
 
 int measure_rows(std::vector<Variant> variants, std::size_t reference, const CompareOptions& options) {
   const runner::Stopwatch stopwatch;
   std::vector<std::vector<std::string>> added(variants.size());
   for (std::size_t i = 0; options.rows.gate && i < variants.size(); ++i)
-    added[i] = questions::watch_traffic(variants[i].scenario);
+    added[i] = compare::watch_traffic(variants[i].scenario);
   std::vector<runner::Runs> all = run_variants(variants, reference, options);
 
   report::Comparison comparison = {.rows = {},
                                    .by_scenario = by_scenario(variants),
-                                   .looks = adds_runs(variants, options) ? questions::kLooks : 1};
+                                   .looks = adds_runs(variants, options) ? compare::kLooks : 1};
   std::optional<std::size_t> reference_row;
   int exit_code = kPass;
   for (std::size_t i = 0; i < variants.size(); ++i) {
@@ -159,10 +159,10 @@ void announce_work(const std::vector<Variant>& variants, const CompareOptions& o
   if (adds_runs(variants, options))
     return options.rows.outputs.say_line(fmt::format(
         "adding runs until the rows are decided: up to {} of each row, within a budget of {} runs{}",
-        questions::kFirstLook << (questions::kLooks - 1), questions::kMostComparedRuns,
+        compare::kFirstLook << (compare::kLooks - 1), compare::kMostComparedRuns,
         variants.front().scenario.programs.server
             ? ""
-            : fmt::format(", and of {} for runs in real time", format_duration(questions::kMostRealTime))));
+            : fmt::format(", and of {} for runs in real time", format_duration(compare::kMostRealTime))));
   std::vector<const scenario::Scenario*> scenarios;
   scenarios.reserve(variants.size());
   for (const Variant& variant : variants) scenarios.push_back(&variant.scenario);

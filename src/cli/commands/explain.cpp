@@ -18,13 +18,13 @@
 #include "cli/input/variants.hpp"
 #include "cli/output/output.hpp"
 #include "cli/print.hpp"
-#include "programs/workload/kinds.hpp"
-#include "questions/explain.hpp"
-#include "questions/remedies.hpp"
-#include "results/report/table.hpp"
-#include "results/verdict/verdict.hpp"
+#include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
+#include "triage/explain.hpp"
+#include "triage/remedies.hpp"
+#include "verdict/verdict.hpp"
+#include "workload/kinds.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -55,12 +55,12 @@ std::string node(NodeId id, const Scenario& scenario) {
   return has_programs(scenario) ? "a client" : "the initiator";
 }
 
-std::string why_missed(const questions::MissedMessage& missed, const Scenario& scenario) {
+std::string why_missed(const triage::MissedMessage& missed, const Scenario& scenario) {
   if (missed.fate != kGoesOn) return "dropped by " + quote(scenario.faults.at(missed.fate - 1U).name);
   return missed.garbled ? "it arrived corrupted" : "the node was down, or the connection broke";
 }
 
-void say_missed(const Scenario& scenario, const std::vector<questions::MissedMessage>& missed,
+void say_missed(const Scenario& scenario, const std::vector<triage::MissedMessage>& missed,
                 const Outputs& outputs) {
   constexpr std::size_t kMostShown = 10;
   if (missed.empty()) return;
@@ -76,8 +76,7 @@ void say_missed(const Scenario& scenario, const std::vector<questions::MissedMes
               table.text("  ", outputs.style().width));
 }
 
-void say_followed(const Scenario& scenario, const questions::Followed& followed,
-                  const ExplainOptions& options) {
+void say_followed(const Scenario& scenario, const triage::Followed& followed, const ExplainOptions& options) {
   const auto& [version, record, last, wrong, missed] = followed;
   options.outputs.say("\n");
   if (!record) return options.outputs.say_line(fmt::format("no node acknowledged version {}", version));
@@ -98,7 +97,7 @@ void say_followed(const Scenario& scenario, const questions::Followed& followed,
   say_missed(scenario, missed, options.outputs);
 }
 
-void say_remedies(const questions::Explanation& found, const ExplainOptions& options) {
+void say_remedies(const triage::Explanation& found, const ExplainOptions& options) {
   report::Table table({{"the same run", report::Align::left},
                        {"saves", report::Align::left},
                        {"loses", report::Align::left},
@@ -120,12 +119,12 @@ void say_remedies(const questions::Explanation& found, const ExplainOptions& opt
                count(remedy.loses), fmt::format("{:+}%", std::lround(100 * (remedy.messages - 1))),
                share(remedy.usual)});
   options.outputs.say("\n" + table.text("", options.outputs.style().width));
-  if (std::ranges::find(all, questions::kPushPull, &page::Remedy::with) != all.end())
+  if (std::ranges::find(all, triage::kPushPull, &page::Remedy::with) != all.end())
     options.outputs.say_line(
         "push-pull also sends messages when nothing is new, so it costs more if you publish less often");
 }
 
-std::string where_any_fails(const questions::OtherSeeds& looked, bool has_versions,
+std::string where_any_fails(const triage::OtherSeeds& looked, bool has_versions,
                             const ExplainOptions& options) {
   if (!looked.loses)
     return has_versions
@@ -150,7 +149,7 @@ void say_live(const Scenario& scenario, const std::vector<Version>& live, const 
                         scenario.world, some_versions(live)));
 }
 
-void say_cause(const questions::Cause& cause, const Outputs& outputs) {
+void say_cause(const triage::Cause& cause, const Outputs& outputs) {
   const auto any_of = [](const std::vector<std::string>& faults) {
     return listed(std::vector<std::string_view>(faults.begin(), faults.end()), "or");
   };
@@ -160,7 +159,7 @@ void say_cause(const questions::Cause& cause, const Outputs& outputs) {
   if (!cause.story.empty()) outputs.say(fmt::format("\n{}\n", fmt::join(cause.story, "\n")));
 }
 
-void say_failures(const questions::Explanation& found, const ExplainOptions& options) {
+void say_failures(const triage::Explanation& found, const ExplainOptions& options) {
   const Outputs& outputs = options.outputs;
   const bool all_arrive = found.lost.empty() && found.versions > 0;
   if (!found.lost.empty())
@@ -189,7 +188,7 @@ int explain(const ExplainOptions& options) {
   options.outputs.say_line(fmt::format("{}: seed {}, {} nodes, {} versions", options.path, scenario.seed,
                                        scenario.cluster.nodes, scenario.publish.versions));
   runner::LocalRunner local(runner::processors(), progress_line());
-  const auto found = questions::explain(local, scenario, options.version, progress_line());
+  const auto found = triage::explain(local, scenario, options.version, progress_line());
   if (!found) return kInterrupted;
   if (found->lost_live) say_live(scenario, *found->lost_live, found->lost, options.outputs);
   say_failures(*found, options);

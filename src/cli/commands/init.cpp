@@ -23,14 +23,14 @@
 #include "cli/try/described.hpp"
 #include "cli/try/subject.hpp"
 #include "cli/try/test_files.hpp"
-#include "describing/compose_draft.hpp"
-#include "describing/draft.hpp"
-#include "engine/protocol/protocols.hpp"
-#include "questions/tests/list.hpp"
-#include "questions/tests/standard.hpp"
+#include "discovery/compose_draft.hpp"
+#include "discovery/draft.hpp"
+#include "gossip/protocol/protocols.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "scenario/load.hpp"
+#include "search/list.hpp"
+#include "search/standard.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -130,9 +130,9 @@ struct InitOptions {
   std::uint64_t seed = 1;
 };
 
-using describing::Drafted;
+using discovery::Drafted;
 
-describing::DraftNames names_in_draft(const std::string& file) {
+discovery::DraftNames names_in_draft(const std::string& file) {
   return {std::string(program_name()), printable(shell_file(file))};
 }
 
@@ -143,7 +143,7 @@ Drafted text_for_compose(const std::string& compose, const std::string& file) {
                          ? compose
                          : seen_from(file, compose).string();
   if (path.starts_with("./")) path.erase(0, 2);
-  return describing::draft_for_compose(runner, scenario, path, names_in_draft(file));
+  return discovery::draft_for_compose(runner, scenario, path, names_in_draft(file));
 }
 
 /// Returns the file that gets the text. It is empty for a pipe or a terminal.
@@ -164,18 +164,18 @@ Drafted text_for_program(const InitOptions& options) {
     if (!probed) throw runner::Interrupted();
     const std::string row = options.row.empty() ? "loss" : options.row;
     runner::LocalRunner runner(1);
-    questions::Test written =
-        questions::entry_of(row).servers == questions::UsedBy::standard
-            ? questions::standard_test(runner, probed->subject, options.seed, row, progress_line())
-            : questions::test_named(row, probed->subject, options.seed);
+    search::Test written =
+        search::entry_of(row).servers == search::UsedBy::standard
+            ? search::standard_test(runner, probed->subject, options.seed, row, progress_line())
+            : search::test_named(row, probed->subject, options.seed);
     if (runner::interrupted()) throw runner::Interrupted();
     written.test.is_timed |= probed->subject.is_polled();  // for check and compare
-    if (options.row.empty()) return {questions::toml_of(written, probed->subject), ""};
+    if (options.row.empty()) return {search::toml_of(written, probed->subject), ""};
     return {TestFiles(command, probed->subject).text_of(written, place_of(options.name)), ""};
   } catch (const UnknownServer& server) {
     if (!options.row.empty() || !options.subject.from.empty()) throw;
     runner::LocalRunner runner(1, progress_line());
-    Drafted drafted = describing::draft_description(runner, command, server.ports, names_in_draft(file));
+    Drafted drafted = discovery::draft_description(runner, command, server.ports, names_in_draft(file));
     if (!options.subject.set.empty())
       drafted.remarks += "--set does not change a draft; write those keys into the file\n";
     return drafted;
@@ -259,7 +259,7 @@ void add_init(CLI::App& app, int&) {
       ->transform(CLI::IsMember(presets, CLI::ignore_case).description(""))
       ->excludes(node);
   std::vector<std::string> rows = {kStandard};
-  for (const questions::TestEntry& test : questions::all_tests()) rows.emplace_back(test.name);
+  for (const search::TestEntry& test : search::all_tests()) rows.emplace_back(test.name);
   command
       .add_option(
           "--with", options->row,

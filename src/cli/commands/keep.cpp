@@ -18,13 +18,13 @@
 #include "cli/output/kept_run.hpp"
 #include "cli/output/scenario_file.hpp"
 #include "cli/print.hpp"
-#include "questions/regression.hpp"
-#include "results/report/table.hpp"
-#include "results/verdict/failure.hpp"
+#include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "scenario/secrets.hpp"
 #include "scenario/written.hpp"
+#include "triage/regression.hpp"
+#include "verdict/failure.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -80,10 +80,10 @@ class Keeper {
 
   int keep() {
     runner::catch_interrupts();
-    const measure::Outcome outcome = runner::run_once(runner_, failure_);
+    const metrics::Outcome outcome = runner::run_once(runner_, failure_);
     if (runner::interrupted()) return kInterrupted;
-    bug_ = questions::guarded_bug(failure_, outcome, saved_signature_of(failure_.file),
-                                  original_ ? &*original_ : nullptr);
+    bug_ = triage::guarded_bug(failure_, outcome, saved_signature_of(failure_.file),
+                               original_ ? &*original_ : nullptr);
     if (!bug_.shown) return keep_without_proof();
     const std::string& signature = bug_.signature;
     const std::vector<std::string> secrets = scenario::secrets_of(failure_);
@@ -92,9 +92,9 @@ class Keeper {
         as_comment("A regression test for this bug: " + name) +
         as_comment(capitalized(scenario::without_secrets(bug_.shown->text(), secrets)) + '.');
     path_ = path_of_test(options_.to, name);
-    write(about, questions::kLeastRunsOfTest);
-    const std::optional<questions::Strength> strength =
-        questions::strength_of(runner_, load_program(path_), signature, progress_line());
+    write(about, triage::kLeastRunsOfTest);
+    const std::optional<triage::Strength> strength =
+        triage::strength_of(runner_, load_program(path_), signature, progress_line());
     if (!strength) {
       complain(fmt::format("interrupted; {} is written, but not checked\n", path_.string()));
       return kInterrupted;
@@ -108,9 +108,9 @@ class Keeper {
 
  private:
   void write(const std::string& comment, std::uint32_t runs) const {
-    const std::string text = fmt::format(
-        "{}\n{}{}", comment, line_of_extends(options_.description, path_),
-        questions::regression_test(failure_, bug_, description_ ? &*description_ : nullptr, runs));
+    const std::string text =
+        fmt::format("{}\n{}{}", comment, line_of_extends(options_.description, path_),
+                    triage::regression_test(failure_, bug_, description_ ? &*description_ : nullptr, runs));
     write_scenario(path_, text);
   }
 
@@ -124,7 +124,7 @@ class Keeper {
                     as_comment(fmt::format("The scenario that found the bug of {}. Only that bug fails here.",
                                            path_.filename().string())),
                     line_of_extends(options_.description, unshrunk_),
-                    questions::unshrunk_test(*original_, bug_, description_ ? &*description_ : nullptr)));
+                    triage::unshrunk_test(*original_, bug_, description_ ? &*description_ : nullptr)));
     print(fmt::format("created {}, the scenario that found the bug\n", unshrunk_.string()));
   }
 
@@ -138,7 +138,7 @@ class Keeper {
   int keep_without_proof() {
     path_ = path_of_test(options_.to, bug_.signature);
     write(as_comment("A regression test. Its failure no longer showed when it was written."),
-          questions::kLeastRunsOfTest);
+          triage::kLeastRunsOfTest);
     print(fmt::format("created {}\n", path_.string()));
     say(fmt::format(
         "{} does not fail now, so Hearsay cannot show that the test finds the bug. To see that, run the test "
@@ -165,7 +165,7 @@ class Keeper {
     return keys;
   }
 
-  void tell_result(const std::string& signature, const questions::Strength& strength) {
+  void tell_result(const std::string& signature, const triage::Strength& strength) {
     print(fmt::format("created {}\n{} of its {} runs fail with this bug: {}\n", path_.string(),
                       strength.showing, strength.runs, signature));
     for (const auto& [other, runs] : strength.others)
@@ -190,7 +190,7 @@ class Keeper {
   scenario::Scenario failure_;
   std::optional<scenario::Scenario> description_;
   std::optional<scenario::Scenario> original_;
-  questions::GuardedBug bug_;
+  triage::GuardedBug bug_;
   std::filesystem::path path_;
   std::filesystem::path unshrunk_;
   runner::LocalRunner runner_{options_.jobs};

@@ -17,9 +17,9 @@
 #include "cli/input/variants.hpp"
 #include "cli/output/output.hpp"
 #include "cli/print.hpp"
-#include "questions/limit.hpp"
-#include "results/report/comparison_cells.hpp"
-#include "results/report/limit.hpp"
+#include "compare/limit.hpp"
+#include "report/comparison_cells.hpp"
+#include "report/limit.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/worlds.hpp"
@@ -32,7 +32,7 @@ struct LimitOptions {
   Overrides overrides;
   std::string vary;
   std::string loss;
-  questions::SearchOptions search;
+  compare::SearchOptions search;
   std::uint32_t jobs = runner::processors();
   bool quiet = false;
   Outputs outputs;
@@ -84,7 +84,7 @@ int search(const LimitOptions& options) {
   const std::vector<Variant> rows = variants({options.path}, options.overrides, grid({axis}));
   if (rows.size() != axis.values.size()) throw InputError(options.path + ": limit takes one scenario");
   options.outputs.check(rows.front().scenario.files);
-  questions::validate_search(rows, options.search);
+  compare::validate_search(rows, options.search);
   tell_notices(rows.front().scenario);
   if (rows.front().scenario.run.judges_measured)
     complain(
@@ -95,15 +95,15 @@ int search(const LimitOptions& options) {
                                        rows.front().scenario.seed, scenario::what_runs(rows.front().scenario),
                                        report::short_key(axis.key), rows.front().settings.front().value,
                                        rows.back().settings.front().value));
-  questions::SearchOptions search = options.search;
+  compare::SearchOptions search = options.search;
   search.max_runs = options.old.max_runs.value_or(search.max_runs);
   search.few_runs = !rows.front().scenario.programs.command.empty();
   constexpr std::uint32_t kAboutRuns = 2'000;  // of the whole search
   options.outputs.say(runner::real_time_notice({&rows.front().scenario},
-                                               search.few_runs ? questions::kRunsOfASearch : kAboutRuns));
+                                               search.few_runs ? compare::kRunsOfASearch : kAboutRuns));
   runner::LocalRunner local(options.jobs, progress_line(options.quiet));
   const report::Limit limit =
-      questions::search_limit(local, axis.key, rows, search, progress_line(options.quiet));
+      compare::search_limit(local, axis.key, rows, search, progress_line(options.quiet));
   const report::Conclusion conclusion = report::conclude(limit);
   options.outputs.say(report::to_text(limit, {conclusion, options.outputs.style()}));
   if (!limit.interrupted && !limit.of_runs)

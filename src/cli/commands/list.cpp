@@ -8,25 +8,25 @@
 #include <vector>
 
 #include "base/parameter.hpp"
+#include "checks/kinds.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/help/keys.hpp"
 #include "cli/output/kept_run.hpp"
 #include "cli/output/output.hpp"
 #include "cli/output/recorded.hpp"
 #include "cli/print.hpp"
-#include "engine/protocol/protocols.hpp"
 #include "faults/kinds.hpp"
-#include "programs/checks/kinds.hpp"
-#include "questions/tests/list.hpp"
-#include "results/report/check.hpp"
-#include "results/report/comparison.hpp"
-#include "results/report/layout.hpp"
-#include "results/report/limit.hpp"
-#include "results/report/report.hpp"
-#include "results/report/table.hpp"
-#include "results/report/tried.hpp"
+#include "gossip/protocol/protocols.hpp"
+#include "report/check.hpp"
+#include "report/comparison.hpp"
+#include "report/layout.hpp"
+#include "report/limit.hpp"
+#include "report/report.hpp"
+#include "report/table.hpp"
+#include "report/tried.hpp"
 #include "runner/load.hpp"
 #include "scenario/condition.hpp"
+#include "search/list.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -188,11 +188,11 @@ void list_tests() {
                        {"programs", Align::left},
                        {"used by", Align::left},
                        {"what happens", Align::left}});
-  for (const questions::ListedTest& test : questions::listed_tests()) {
+  for (const search::ListedTest& test : search::listed_tests()) {
     const std::string_view plain = report::plain_name_of_test(test.name);
     std::string name = test.name;
-    const questions::TestEntry& entry = questions::entry_of(test.name);
-    const auto add = [&](const char* programs, questions::UsedBy use, const std::string& about) {
+    const search::TestEntry& entry = search::entry_of(test.name);
+    const auto add = [&](const char* programs, search::UsedBy use, const std::string& about) {
       constexpr std::array kUses = {"", "try", "standard", "try, standard"};
       if (!about.empty())
         table.add({std::exchange(name, ""), programs, kUses.at(static_cast<std::size_t>(use)),

@@ -25,7 +25,7 @@
 #include "cli/runs/stored.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "cli/shards/sweep_parts.hpp"
-#include "results/report/tried.hpp"
+#include "report/tried.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -19,7 +19,7 @@
 #include "cli/output/recorded.hpp"
 #include "cli/runs/suite.hpp"
 #include "cli/runs/suite_evidence.hpp"
-#include "results/report/report.hpp"
+#include "report/report.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/worlds.hpp"
 

@@ -16,9 +16,9 @@
 #include "cli/output/kept_run.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
-#include "questions/shrink/shrink.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
+#include "triage/shrink.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -34,12 +34,12 @@ int shrink(const ShrinkOptions& options) {
   runner::catch_interrupts();
   runner::LocalRunner local;
   const auto shrunk_to = [&](const std::string& signature) {
-    return questions::shrink(
+    return triage::shrink(
         local, scenarios.front(), progress_line(),
         {.signature = signature, .undisturbed = [] { return std::make_shared<runner::Undisturbed>(); }});
   };
   const std::string saved = saved_signature_of(scenarios.front().file);
-  std::optional<questions::Smallest> found = shrunk_to(saved);
+  std::optional<triage::Smallest> found = shrunk_to(saved);
   // The folder may be that of a warning, or have the signature of an earlier release.
   if (!found && !saved.empty() && !runner::interrupted()) {
     found = shrunk_to("");

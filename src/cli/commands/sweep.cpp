@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "checks/judge.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/known_servers.hpp"
@@ -29,13 +30,8 @@
 #include "cli/runs/stored.hpp"
 #include "cli/shards/shards.hpp"
 #include "cli/shards/sweep_parts.hpp"
-#include "models/theory/commit_chance.hpp"
-#include "programs/checks/judge.hpp"
-#include "questions/compared_runs.hpp"
-#include "questions/earlier_presets.hpp"
-#include "results/store/checksum.hpp"
-#include "results/store/part.hpp"
-#include "results/store/store.hpp"
+#include "compare/compared_runs.hpp"
+#include "compare/earlier_presets.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/progress.hpp"
@@ -45,6 +41,10 @@
 #include "scenario/reader.hpp"
 #include "scenario/secret_references.hpp"
 #include "scenario/settings.hpp"
+#include "sim/theory/commit_chance.hpp"
+#include "store/checksum.hpp"
+#include "store/part.hpp"
+#include "store/store.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -113,7 +113,7 @@ bool depends_on_spelling(const Variant& row) { return respelled(row.settings) !=
 
 std::string marks_for(const SweepOptions& options, const std::vector<Variant>& rows) {
   std::string marks;
-  if (std::ranges::any_of(rows, questions::uses_preset, &Variant::scenario) &&
+  if (std::ranges::any_of(rows, compare::uses_preset, &Variant::scenario) &&
       takes_mark(options, kMarkOfPresets))
     marks += kMarkOfPresets;
   if (std::ranges::any_of(rows, depends_on_spelling) && takes_mark(options, kMarkOfSpelling))
@@ -184,8 +184,8 @@ class SweepWatch final : public runner::RowWatch {
 
 /// The signatures of earlier releases may spell out a secret. They only serve to find an entry of [[known]],
 /// so that entry takes their place.
-void remove_secrets(const scenario::Scenario& scenario, measure::Programs& programs) {
-  for (measure::Finding& finding : programs.findings) {
+void remove_secrets(const scenario::Scenario& scenario, metrics::Programs& programs) {
+  for (metrics::Finding& finding : programs.findings) {
     const std::string entry = checks::entry_for(finding, scenario.search);
     finding.old_signatures.clear();
     if (!entry.empty()) finding.old_signatures.insert(entry);
@@ -213,7 +213,7 @@ void measure_missing(const SweepOptions& options, const std::vector<Variant>& ro
   const std::uint32_t runs = store.plan().repeat;
   runner::Listener& listener = progress_line(options.quiet);
   SweepWatch watch(listener, own, missing.size(), runs);
-  const auto keep_outcome = [&](std::size_t i, measure::Outcome outcome) {
+  const auto keep_outcome = [&](std::size_t i, metrics::Outcome outcome) {
     if (outcome.programs) remove_secrets(*scenarios[i], *outcome.programs);
     keep(missing[i],
          {std::move(outcome), theory::commit_chance(*scenarios[i]), {program}, scenarios[i]->caveats});
@@ -321,7 +321,7 @@ bool continues_in_own_world(const SweepOptions& options) {
 
 bool has_rows_of_the_first_release(store::Store& store) {
   return std::ranges::any_of(
-      store.origins(), [](const store::Origin& origin) { return origin.method == measure::Method::first; });
+      store.origins(), [](const store::Origin& origin) { return origin.method == metrics::Method::first; });
 }
 
 /// A reference in one plan may stand where the other one has a plain setting. A gate must not guess that both
@@ -372,9 +372,9 @@ int sweep(const SweepOptions& options, const std::string& program) {
     throw InputError(options.store +
                      " is of another release; continue it without --on, or use another --store");
   if (has_rows_of_the_first_release(store))
-    for (Variant& row : rows) questions::set_retry_as_at_first(row.scenario);
+    for (Variant& row : rows) compare::set_retry_as_at_first(row.scenario);
   if (options.rows.gate)
-    for (Variant& row : rows) questions::watch_traffic(row.scenario);
+    for (Variant& row : rows) compare::watch_traffic(row.scenario);
   const Failure filled = fill_store(options, rows, store, program);
   return worse(filled.exit_code, show(store, rows, reference, options.rows, filled.why));
 }

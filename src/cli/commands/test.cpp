@@ -17,6 +17,9 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "checks/flaws.hpp"
+#include "checks/judge.hpp"
+#include "checks/signature.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/heartbeat.hpp"
@@ -24,19 +27,16 @@
 #include "cli/input/shell_command.hpp"
 #include "cli/output/kept_run.hpp"
 #include "cli/print.hpp"
-#include "programs/checks/flaws.hpp"
-#include "programs/checks/judge.hpp"
-#include "programs/checks/signature.hpp"
-#include "programs/host/folder.hpp"
-#include "programs/host/guard.hpp"
-#include "programs/maelstrom/probe.hpp"
-#include "programs/workload/kinds.hpp"
-#include "questions/maelstrom.hpp"
-#include "questions/shrink/shrink.hpp"
-#include "results/report/table.hpp"
+#include "harness/maelstrom/probe.hpp"
+#include "host/folder.hpp"
+#include "host/guard.hpp"
+#include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
+#include "search/maelstrom.hpp"
+#include "triage/shrink.hpp"
+#include "workload/kinds.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -44,7 +44,7 @@ namespace {
 constexpr NodeId kMostTestNodes = 200;
 
 struct TestOptions {
-  questions::MaelstromTest test;
+  search::MaelstromTest test;
   std::string bin;
   std::vector<std::string> arguments;
   std::vector<std::string> names;  // of nodes
@@ -83,8 +83,8 @@ std::uint32_t clients_of(const std::string& concurrency, NodeId nodes) {
 }
 
 /// Throws InputError.
-questions::MaelstromTest test_of(const TestOptions& options) {
-  questions::MaelstromTest test = options.test;
+search::MaelstromTest test_of(const TestOptions& options) {
+  search::MaelstromTest test = options.test;
   check_workload(test.workload);
   if (options.log_net)
     throw InputError(
@@ -117,14 +117,14 @@ void tell_logs(const std::string& folder, NodeId nodes) {
 }
 
 /// The rows have the names that Maelstrom's results have.
-std::string table_of(const questions::MaelstromTest& test, const measure::MaelstromFigures& figures) {
+std::string table_of(const search::MaelstromTest& test, const metrics::MaelstromFigures& figures) {
   report::Table table({{"", report::Align::left}, {"", report::Align::left}});
   std::vector<std::string> partitions;
-  for (const questions::Partition& each : questions::partitions_of(test))
+  for (const search::Partition& each : search::partitions_of(test))
     partitions.push_back(fmt::format("{} from {} to {}", each.shape, format_duration(each.at),
                                      format_duration(each.at + each.lasts)));
   if (!partitions.empty()) table.add({"nemesis", fmt::format("{}", fmt::join(partitions, ", "))});
-  table.add({"ok-fraction", fmt::format("{:.4g}: {} of {} operations", questions::ok_fraction(figures),
+  table.add({"ok-fraction", fmt::format("{:.4g}: {} of {} operations", search::ok_fraction(figures),
                                         figures.answered, figures.operations)});
   const auto operations = static_cast<double>(std::max<std::uint64_t>(figures.operations, 1));
   table.add(
@@ -143,7 +143,7 @@ std::string table_of(const questions::MaelstromTest& test, const measure::Maelst
 /// The seeds of one command.
 class Tests {
  public:
-  Tests(const TestOptions& options, const questions::MaelstromTest& test)
+  Tests(const TestOptions& options, const search::MaelstromTest& test)
       : options_(options), outputs_(options.outputs), test_(test) {
     summary_.identity = {.program = test.command, .seed = test.seed};
   }
@@ -156,7 +156,7 @@ class Tests {
     }
     if (summary_.verdict == Verdict::fail) examine();
     const std::string nodes =
-        test_.nodes == questions::MaelstromTest().nodes ? "" : fmt::format(" --nodes {}", test_.nodes);
+        test_.nodes == search::MaelstromTest().nodes ? "" : fmt::format(" --nodes {}", test_.nodes);
     if (summary_.verdict != Verdict::inconclusive && !runner::interrupted())
       outputs_.say(fmt::format(
           "\n{}: {} try --workload {}{} {}\n",
@@ -169,7 +169,7 @@ class Tests {
   using Verdict = verdict::Verdict;
   using End = record::Line::End;
 
-  scenario::Scenario loaded() const { return runner::load_text(questions::scenario_of(test_), "test", {}); }
+  scenario::Scenario loaded() const { return runner::load_text(search::scenario_of(test_), "test", {}); }
 
   /// Returns false if interrupted.
   bool run_seed() {
@@ -179,14 +179,14 @@ class Tests {
     say_wrapped(fmt::format("{}: {} on {} node{} for {}s, seed {}", test_.command, test_.workload,
                             test_.nodes, test_.nodes == 1 ? "" : "s", test_.seconds, test_.seed));
     outputs_.say("\n");
-    const std::optional<measure::Outcome> outcome = runner::run_merged(local_, scenario, 1, progress_line());
+    const std::optional<metrics::Outcome> outcome = runner::run_merged(local_, scenario, 1, progress_line());
     tell_logs(logs.path(), test_.nodes);
     if (outcome) judge(*outcome);
     return outcome.has_value();
   }
 
-  void judge(const measure::Outcome& outcome) {
-    const measure::Programs& found = outcome.programs.value();
+  void judge(const metrics::Outcome& outcome) {
+    const metrics::Programs& found = outcome.programs.value();
     if (found.cut_short && checks::mistakes_in(found).empty())
       return give_up(
           fmt::format("the nodes exceeded the budget of the run after {} messages. Do they reply to replies? "
@@ -194,9 +194,9 @@ class Tests {
                       outcome.messages.sent + found.service_messages));
     tried_.figures = found.maelstrom;
     outputs_.say(table_of(test_, found.maelstrom) + '\n');
-    const std::vector<measure::Finding> objections = questions::objections(test_, found);
-    for (const measure::Finding& warning : found.findings_of(checks::kWarning))
-      if (std::ranges::count(objections, warning.text, &measure::Finding::text) == 0) {
+    const std::vector<metrics::Finding> objections = search::objections(test_, found);
+    for (const metrics::Finding& warning : found.findings_of(checks::kWarning))
+      if (std::ranges::count(objections, warning.text, &metrics::Finding::text) == 0) {
         say_marked("!", warning.text);
         add_row(End::warning, warning.text);
       }
@@ -216,12 +216,12 @@ class Tests {
     can_shrink_ = !outcome.lag;
   }
 
-  void keep(const measure::Finding& objection, const std::string& more) {
+  void keep(const metrics::Finding& objection, const std::string& more) {
     summary_.bugs = {{.example = {.signature = checks::signature_of(objection),
                                   .kind = objection.flaw.kind,
                                   .test = name_of_row(),
                                   .text = objection.text + more,
-                                  .scenario = questions::scenario_of(test_)}}};
+                                  .scenario = search::scenario_of(test_)}}};
     outputs_.keep_scenario(failure());
   }
 
@@ -233,9 +233,8 @@ class Tests {
 
   void examine() {
     constexpr std::uint64_t kToShrink = 200'000;  // steps of work
-    const std::optional<questions::Smallest> smallest =
-        can_shrink_ ? questions::shrink(local_, loaded(), progress_line(), {.most = kToShrink})
-                    : std::nullopt;
+    const std::optional<triage::Smallest> smallest =
+        can_shrink_ ? triage::shrink(local_, loaded(), progress_line(), {.most = kToShrink}) : std::nullopt;
     if (runner::interrupted()) outputs_.save(tried_);
     if (smallest) {
       failure().story = smallest->story;
@@ -259,7 +258,7 @@ class Tests {
 
   const TestOptions& options_;
   const TrialOutputs& outputs_;
-  questions::MaelstromTest test_;
+  search::MaelstromTest test_;
   report::Tried tried_;
   record::Summary& summary_ = tried_.summary;
   runner::LocalRunner local_;
@@ -267,8 +266,8 @@ class Tests {
 };
 
 int test_program(const TestOptions& options) {
-  const questions::MaelstromTest test = test_of(options);
-  const std::string toml = questions::scenario_of(test);
+  const search::MaelstromTest test = test_of(options);
+  const std::string toml = search::scenario_of(test);
   runner::load_text(toml, "test", {});
   if (options.print_scenario) {
     print(Verbatim{toml});
@@ -277,8 +276,7 @@ int test_program(const TestOptions& options) {
   options.outputs.check({});
   be_guarded();
   runner::catch_interrupts();
-  const programs::Found found =
-      programs::probe({test.command, test.nodes, test.workload, runner::interrupted});
+  const harness::Found found = harness::probe({test.command, test.nodes, test.workload, runner::interrupted});
   if (found.interrupted) return kInterrupted;
   if (found.workloads.empty()) throw CannotRun(found.why_not + why_it_may_not_start(test.command));
   return Tests(options, test).run();
@@ -306,7 +304,7 @@ void add_unlisted(CLI::App& command, TestOptions& options) {
 
 void add_test(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<TestOptions>();
-  questions::MaelstromTest& test = options->test;
+  search::MaelstromTest& test = options->test;
   CLI::App& command = *app.add_subcommand(
       "test", "Take the command line of `maelstrom test`, and print Maelstrom's metrics and a verdict");
   const auto add = [&command](const char* name, auto& value, const char* type, const std::string& meaning) {

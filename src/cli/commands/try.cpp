@@ -21,36 +21,36 @@
 #include "cli/shards/shards.hpp"
 #include "cli/try/subject.hpp"
 #include "cli/try/try_printer.hpp"
-#include "questions/tests/profile.hpp"
-#include "questions/try/try.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "scenario/mount_date.hpp"
 #include "scenario/secret_references.hpp"
 #include "scenario/written.hpp"
+#include "search/suite/profile.hpp"
+#include "search/try.hpp"
 
 namespace hearsay::cli {
 namespace {
 
-int try_here(const questions::TryPlan& plan, const TryOptions& options, record::Record record) {
+int try_here(const search::TryPlan& plan, const TryOptions& options, record::Record record) {
   runner::LocalRunner local(options.jobs);
   TryPrinter printer(options, plan.subject, record);
-  questions::Trial trial = questions::try_program(local, plan, record, printer);
+  search::Trial trial = search::try_program(local, plan, record, printer);
   if (!options.warning.empty()) return printer.keep_warning();
-  questions::Counterexample* const failure = trial.first_new();
+  search::Counterexample* const failure = trial.first_new();
   if (local.interrupted() && failure != nullptr && !failure->is_examined) {
     options.outputs.save(printer.result());
     tell("\ninterrupted; the failure still gets its timeline and its logs, unless you interrupt again\n");
     const runner::Undisturbed undisturbed;
     failure->can_shrink &= trial.has_virtual_time;
-    questions::examine(local, plan.subject, *failure, record.examples.at(failure->bug), printer, 0);
+    search::examine(local, plan.subject, *failure, record.examples.at(failure->bug), printer, 0);
     printer.examined(*failure, record.examples.at(failure->bug));
   }
   return printer.conclude(trial);
 }
 
 /// The file may also have the parts of other shards.
-int try_shard(questions::TryPlan plan, const TryOptions& options, record::Record saved) {
+int try_shard(search::TryPlan plan, const TryOptions& options, record::Record saved) {
   const std::uint32_t shard = plan.shard.value().number;
   if (!saved.parts.contains(shard)) return try_here(plan, options, {saved.identity});
   std::erase_if(saved.parts, [&](const auto& each) { return each.first != shard; });
@@ -89,7 +89,7 @@ int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inpu
 }
 
 /// Returns a checksum of all that decides what a run can show. Entries of [[known]] change no run.
-std::string conditions_of(const questions::Subject& subject, const TryOptions& options) {
+std::string conditions_of(const search::Subject& subject, const TryOptions& options) {
   scenario::Table keys =
       subject.file.written ? scenario::without_date_of_mounts(*subject.file.written) : scenario::Table();
   keys.erase("known");
@@ -107,17 +107,17 @@ int try_program(const TryOptions& options, const std::string& hearsay) {
   const ShardOptions& shards = options.shards;
   const std::optional<Probed> probed = probe_subject(command, options.subject);
   if (!probed) return kInterrupted;
-  const questions::Subject& subject = probed->subject;
+  const search::Subject& subject = probed->subject;
   tell_heading(command, *probed, options);
-  const questions::TryPlan plan = {subject,
-                                   options.seed,
-                                   options.time,
-                                   options.searches() ? options.runs : 0,
-                                   options.keeps_going,
-                                   shards.shard,
-                                   options.warning,
-                                   conditions_of(subject, options),
-                                   options.only};
+  const search::TryPlan plan = {subject,
+                                options.seed,
+                                options.time,
+                                options.searches() ? options.runs : 0,
+                                options.keeps_going,
+                                shards.shard,
+                                options.warning,
+                                conditions_of(subject, options),
+                                options.only};
   const std::vector commands = {command, subject.command, subject.from};
   const std::string description =
       subject.file.written

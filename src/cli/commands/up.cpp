@@ -21,9 +21,9 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/print.hpp"
-#include "models/control/guard.hpp"
-#include "models/live/cluster.hpp"
-#include "results/page/recorder.hpp"
+#include "http_nodes/cluster.hpp"
+#include "http_nodes/control/guard.hpp"
+#include "report/page/recorder.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 
@@ -44,7 +44,7 @@ struct UpOptions {
 
 /// Prints the progress of versions in the same words as the original program, and also what faults do to the
 /// cluster.
-class Printer final : public engine::Observer, private measure::EventSink {
+class Printer final : public engine::Observer, private metrics::EventSink {
  public:
   /// `every_node`: a version commits only when all nodes have it, even those that are down.
   explicit Printer(bool every_node) : every_node_(every_node) {}
@@ -58,7 +58,7 @@ class Printer final : public engine::Observer, private measure::EventSink {
     progress_line().progress(last_line_);
   }
 
-  measure::EventSink* events() override { return this; }
+  metrics::EventSink* events() override { return this; }
 
   void ready(const std::vector<std::uint16_t>& ports) override {
     for (NodeId node = 0; node < ports.size(); ++node) all_.insert(node);
@@ -88,8 +88,8 @@ class Printer final : public engine::Observer, private measure::EventSink {
     progress_line().progress(last_line_);
   }
 
-  void happened(const measure::Event& event) override {
-    using Kind = measure::Event::Kind;
+  void happened(const metrics::Event& event) override {
+    using Kind = metrics::Event::Kind;
     switch (event.kind) {
       case Kind::open:
       case Kind::close:
@@ -297,13 +297,13 @@ std::string token_of(const UpOptions& options) {
 
 /// Prints the address of the page to stderr, since stdout has the lines of the original program. Does not
 /// show a token that the user chose.
-void open_to_control(live::Cluster& cluster, const UpOptions& options, const std::string& token,
+void open_to_control(http_nodes::Cluster& cluster, const UpOptions& options, const std::string& token,
                      page::Recorder& recorder, Printer& printer) {
   const bool own_token = !token.empty();
-  const live::ControlOptions control = {.port = control_port(options.control),
-                                        .token = own_token ? token : control::make_token(),
-                                        .known = endless(),
-                                        .recorder = &recorder};
+  const http_nodes::ControlOptions control = {.port = control_port(options.control),
+                                              .token = own_token ? token : control::make_token(),
+                                              .known = endless(),
+                                              .recorder = &recorder};
   const std::uint16_t port = cluster.open_to_control(control);
   const std::string address =
       fmt::format("Watch it on http://127.0.0.1:{}/#token={}", port, own_token ? "TOKEN" : control.token);
@@ -314,11 +314,11 @@ void open_to_control(live::Cluster& cluster, const UpOptions& options, const std
 }
 
 /// `has_outsiders`: outside clients published versions, which the other counts of the summary leave out.
-std::string latency_summary(const measure::CommitLatencies& latencies, bool has_outsiders) {
+std::string latency_summary(const metrics::CommitLatencies& latencies, bool has_outsiders) {
   if (latencies.committed() == 0) return "Commit latency: no version was committed\n";
   std::vector<std::string> quantiles;
-  quantiles.reserve(measure::kLatencyFigures.size());
-  for (const auto& [name, share] : measure::kLatencyFigures) {
+  quantiles.reserve(metrics::kLatencyFigures.size());
+  for (const auto& [name, share] : metrics::kLatencyFigures) {
     const std::optional<Duration> time = latencies.at(share);
     quantiles.push_back(fmt::format("{} {}", name, time ? rounded_duration(*time) : "lost"));
   }
@@ -341,12 +341,12 @@ void up(const UpOptions& options) {
   runner::catch_interrupts();
   Printer printer(scenario.cluster.commit == scenario::CommitRule::all);
   page::Recorder recorder(printer, scenario.cluster.nodes);
-  live::Cluster cluster(scenario, recorder, live::ClockMode::wall);
+  http_nodes::Cluster cluster(scenario, recorder, http_nodes::ClockMode::wall);
   printer.tell_faults([&cluster](Fate fate) { return cluster.fault(fate); });
   open_to_control(cluster, options, token, recorder, printer);
-  const measure::Outcome outcome = cluster.run();
+  const metrics::Outcome outcome = cluster.run();
   printer.keep_in_view("");
-  const measure::Summary summary = measure::summarize(outcome);
+  const metrics::Summary summary = metrics::summarize(outcome);
   tell(fmt::format("{} versions published, {} committed, {} messages sent\n", summary.published,
                    summary.committed, outcome.messages.sent));
   tell(latency_summary(cluster.latencies(), !outcome.foreign.empty()));

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "cli/input/arguments.hpp"
-#include "results/report/table.hpp"
+#include "report/table.hpp"
 
 namespace hearsay::cli {
 namespace {

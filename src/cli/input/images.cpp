@@ -8,9 +8,9 @@
 #include "cli/heartbeat.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
-#include "describing/completion.hpp"
-#include "describing/image_choice.hpp"
-#include "results/report/table.hpp"
+#include "discovery/completion.hpp"
+#include "discovery/image_choice.hpp"
+#include "report/table.hpp"
 #include "runner/local.hpp"
 #include "scenario/written.hpp"
 
@@ -19,12 +19,12 @@ namespace hearsay::cli {
 std::vector<std::string> complete_images(scenario::Table& tree, const scenario::Scenario& read) {
   be_guarded();
   note_secrets(read);
-  static std::map<std::string, describing::Completion> completed;
+  static std::map<std::string, discovery::Completion> completed;
   const std::string key = scenario::to_toml(tree);
   if (runner::LocalRunner runner(1, progress_line()); !completed.contains(key))
-    completed.emplace(key, describing::complete(runner, describing::with_images(tree, read), read,
-                                                describing::programs_of_images(read)));
-  const describing::Completion& completion = completed.at(key);
+    completed.emplace(key, discovery::complete(runner, discovery::with_images(tree, read), read,
+                                               discovery::programs_of_images(read)));
+  const discovery::Completion& completion = completed.at(key);
   for (const std::string& notice : completion.notices) tell_once(notice);
   for (const std::string& caveat : completion.caveats) tell_once(caveat);
   if (!completion.refusal.empty()) throw CannotRun(completion.refusal);

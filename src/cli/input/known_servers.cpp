@@ -11,7 +11,7 @@
 #include "cli/input/images.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/program_file.hpp"
-#include "describing/shipped.hpp"
+#include "discovery/shipped.hpp"
 #include "runner/load.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/toml.hpp"
@@ -20,9 +20,9 @@
 namespace hearsay::cli {
 namespace {
 
-using describing::kKnownServers;
-using describing::KnownServer;
-using describing::shipped_tree;
+using discovery::kKnownServers;
+using discovery::KnownServer;
+using discovery::shipped_tree;
 
 std::string& command_in(scenario::Table& tree) {
   return std::get<scenario::Text>(
@@ -45,7 +45,7 @@ void replace_program(scenario::Node& node, bool is_command, std::string_view pro
 
 /// Returns null if a name or a path means no known server.
 const KnownServer* server_called(const std::string& word) {
-  const std::string name = std::filesystem::path(describing::program_called(word)).filename();
+  const std::string name = std::filesystem::path(discovery::program_called(word)).filename();
   for (const auto field : {&KnownServer::program, &KnownServer::upstream})
     if (const auto* const known = std::ranges::find(kKnownServers, name, field); known != kKnownServers.end())
       return known;
@@ -79,7 +79,7 @@ std::vector<std::string_view> known_servers() {
 
 bool has_common_name(const std::string& word) {
   const std::string name = std::filesystem::path(word).filename();
-  return describing::program_called(name) != name && !installed_file(word).empty();
+  return discovery::program_called(name) != name && !installed_file(word).empty();
 }
 
 /// The user's path takes the place of the program's name, also where the program is its own client.

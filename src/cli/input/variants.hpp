@@ -11,8 +11,8 @@
 
 #include "cli/input/arguments.hpp"
 #include "cli/input/vary.hpp"
-#include "questions/variant.hpp"
-#include "results/report/comparison.hpp"
+#include "compare/variant.hpp"
+#include "report/comparison.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::cli {
@@ -38,7 +38,7 @@ struct GridOptions {
   std::vector<Settings> rows() const;
 };
 
-using questions::Variant;
+using compare::Variant;
 
 /// Every scenario of `paths` with every row of settings, file by file, with `overrides` on top. All of them
 /// get the seed of the first, so that they share random numbers, unless the settings vary the seed. Throws

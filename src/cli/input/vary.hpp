@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "results/report/comparison.hpp"
+#include "report/comparison.hpp"
 
 namespace hearsay::cli {
 

@@ -6,7 +6,7 @@
 
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
-#include "results/report/test_suite.hpp"
+#include "report/test_suite.hpp"
 
 namespace hearsay::cli {
 

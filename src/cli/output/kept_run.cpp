@@ -16,6 +16,7 @@
 #include "base/errors.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "checks/signature.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/variants.hpp"
@@ -25,22 +26,21 @@
 #include "cli/output/program_version.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
-#include "measure/journal.hpp"
-#include "programs/checks/signature.hpp"
-#include "programs/images/image.hpp"
-#include "questions/bug_report.hpp"
-#include "results/report/journal.hpp"
-#include "results/report/layout.hpp"
-#include "results/report/markdown.hpp"
-#include "results/report/table.hpp"
-#include "results/verdict/failure.hpp"
-#include "results/verdict/verdict.hpp"
+#include "harness/images/image.hpp"
+#include "metrics/journal.hpp"
+#include "report/journal.hpp"
+#include "report/layout.hpp"
+#include "report/markdown.hpp"
+#include "report/table.hpp"
 #include "runner/counting.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
 #include "scenario/secrets.hpp"
 #include "scenario/written.hpp"
+#include "triage/bug_report.hpp"
+#include "verdict/failure.hpp"
+#include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -71,12 +71,12 @@ struct KeptRun {
   std::vector<verdict::Failure> failures;
   bool has_real_time;
   bool is_not_reproduced;
-  measure::Effort effort;
+  metrics::Effort effort;
 };
 
 /// The failure or the warning with this signature, or else the gravest bug. Nothing if the run has none.
 std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scenario,
-                                                  const measure::Outcome& run, const std::string& signature) {
+                                                  const metrics::Outcome& run, const std::string& signature) {
   if (std::optional<verdict::Failure> same = verdict::failure_with(signature, scenario, run)) return same;
   const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, run);
   return bugs.empty() ? std::nullopt : std::optional(bugs.front());
@@ -107,14 +107,14 @@ constexpr const char* kNotReproduced =
     "another run. `run --check-determinism` tests whether the program repeats.";
 
 /// Whether the replay of a failure lacks it.
-bool is_not_reproduced(const scenario::Scenario& scenario, const measure::Outcome& run,
+bool is_not_reproduced(const scenario::Scenario& scenario, const metrics::Outcome& run,
                        const record::Example& told, const Shrinking& shrinking) {
   return shrinking.has_failed && !verdict::failure_with(told.signature, scenario, run);
 }
 
 /// Empty if the run shows no bug. In real time, two runs differ anyway, so it is held against no other.
-std::string report_of_run(const report::Result& judged, const measure::Outcome& run,
-                          const record::Example& told, const Shrinking& shrinking, measure::Effort& effort) {
+std::string report_of_run(const report::Result& judged, const metrics::Outcome& run,
+                          const record::Example& told, const Shrinking& shrinking, metrics::Effort& effort) {
   const scenario::Scenario& scenario = judged.scenario;
   if (is_not_reproduced(scenario, run, told, shrinking))
     return fmt::format("# A failure that did not reproduce\n{}\n{}\n{}",
@@ -124,18 +124,18 @@ std::string report_of_run(const report::Result& judged, const measure::Outcome& 
   if (!bug) return "";
   runner::LocalRunner local;
   runner::CountingRunner counting(local, effort);
-  const questions::Examined examined = {
+  const triage::Examined examined = {
       told.thresholds, told.story,
-      run.lag ? std::nullopt
-              : questions::nearest_passing(counting, scenario, run, *bug, shrinking.thresholds,
-                                           shrinking.work_left),
+      run.lag
+          ? std::nullopt
+          : triage::nearest_passing(counting, scenario, run, *bug, shrinking.thresholds, shrinking.work_left),
       shrinking.races};
   const report::Result result = {.scenario = scenario,
                                  .outcome = run,
                                  .judgement = {},
                                  .command = judged.command,
                                  .program = programs_in_words(scenario, bug->finding.node)};
-  return questions::report_on(result, *bug, examined, own_release()) +
+  return triage::report_on(result, *bug, examined, own_release()) +
          how_to_accept(bug->warns() ? "" : bug->signature(), verdict::bugs_of(scenario, run));
 }
 
@@ -147,7 +147,7 @@ std::optional<KeptRun> run_and_keep(const record::Example& told, Recorded record
   const std::string file = folder + '/' + kScenarioFile;
   const scenario::Scenario scenario = runner::load_text(toml, file, {});
   runner::Watch watch;
-  measure::Effort effort;
+  metrics::Effort effort;
   if (!recorded.outcome) {
     const auto wrap = [&](const runner::Run& world) { return recording(world, scenario.seed, recorded); };
     runner::LocalRunner local;
@@ -156,7 +156,7 @@ std::optional<KeptRun> run_and_keep(const record::Example& told, Recorded record
     if (run.thrown) std::rethrow_exception(run.thrown);
   }
   if (!recorded.outcome || recorded.outcome->interrupted) return {};
-  const measure::Outcome& outcome = *recorded.outcome;
+  const metrics::Outcome& outcome = *recorded.outcome;
   effort +=
       keep_run(folder, toml, {scenario, outcome, verdict::judge(scenario, outcome), command_to_run(file)},
                recorded, told, shrinking);
@@ -209,11 +209,11 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
       });
 }
 
-measure::Effort keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
+metrics::Effort keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
                          const Recorded& recorded, const record::Example& told, const Shrinking& shrinking) {
-  const measure::Journal& journal = *recorded.outcome.value().programs.value().journal;
+  const metrics::Journal& journal = *recorded.outcome.value().programs.value().journal;
   std::map<std::string, std::string> files = files_of_scenario(toml, told.signature);
-  measure::Effort effort;
+  metrics::Effort effort;
   // The report comes first, since its runs need much memory, and so do the other files.
   if (std::string report = report_of_run(result, *recorded.outcome, told, shrinking, effort); !report.empty())
     files["report.md"] = std::move(report);
@@ -231,7 +231,7 @@ measure::Effort keep_run(const std::string& folder, const std::string& toml, con
   tell_of_given_secrets();
   if (!journal.is_whole)
     tell(fmt::format("{} has only the first {} MiB of messages, of logs, of packets and of the history\n",
-                     folder, measure::Journal::kMostBytes >> 20));
+                     folder, metrics::Journal::kMostBytes >> 20));
   return effort;
 }
 
@@ -263,7 +263,7 @@ void TrialOutputs::keep_scenario(record::Example& failure,
   complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
 }
 
-measure::Effort TrialOutputs::keep_run_of(record::Example& failure, Recorded recorded,
+metrics::Effort TrialOutputs::keep_run_of(record::Example& failure, Recorded recorded,
                                           const Shrinking& shrinking) const {
   const std::string& path = failure.folder;
   if (path.empty()) return {};
@@ -279,7 +279,7 @@ measure::Effort TrialOutputs::keep_run_of(record::Example& failure, Recorded rec
   if (kept->is_not_reproduced) {
     say('\n' + report::wrapped(kNotReproduced, 0, columns_of(1)) + '\n');
   } else if (!kept->failures.empty()) {
-    const measure::Finding& finding = kept->failures.front().finding;
+    const metrics::Finding& finding = kept->failures.front().finding;
     if (failure.kind.empty()) failure.kind = finding.flaw.kind;
     failure.log = finding.log;
     say(report::end_of_log(finding));

@@ -13,9 +13,9 @@
 
 #include "cli/output/output.hpp"
 #include "cli/output/recorded.hpp"
-#include "results/report/report.hpp"
-#include "results/report/tried.hpp"
-#include "search/minimize.hpp"
+#include "report/report.hpp"
+#include "report/tried.hpp"
+#include "testgen/minimize.hpp"
 
 namespace hearsay::cli {
 
@@ -27,7 +27,7 @@ inline constexpr const char* kUsualFolder = "hearsay-failure";
 /// What shrinking has shown of a failure.
 struct Shrinking {
   std::string original = {};  ///< The scenario before shrinking. It is empty if there was none.
-  std::vector<search::Threshold> thresholds = {};
+  std::vector<testgen::Threshold> thresholds = {};
   std::uint64_t work_left = 200'000;  ///< The report may use so many steps to find a similar run that passes.
   std::set<std::string> races = {};   ///< The places of the races with this signature in the original run.
   bool has_failed = false;  ///< Shrinking has no result, so no second run has shown the failure yet.
@@ -51,7 +51,7 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
 /// Fills the folder. The recorded run must have a journal. If it fails, its report is about the failure or
 /// the warning that is `told`, or else about the gravest failure. Returns the effort of the runs that the
 /// report has needed. Throws CannotRun.
-measure::Effort keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
+metrics::Effort keep_run(const std::string& folder, const std::string& toml, const report::Result& result,
                          const Recorded& recorded, const record::Example& told = {},
                          const Shrinking& shrinking = {});
 
@@ -73,7 +73,7 @@ class TrialOutputs : public Outputs {
   /// unless `recorded` has it. Shows the log of a crash. Does nothing if the failure has no
   /// folder.
   /// Returns the effort of its runs.
-  measure::Effort keep_run_of(record::Example& failure, Recorded recorded = {},
+  metrics::Effort keep_run_of(record::Example& failure, Recorded recorded = {},
                               const Shrinking& shrinking = {}) const;
 
   /// Saves the scenario of each warning, in the place of those of an earlier search, and gives each the

@@ -20,7 +20,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/output/precious.hpp"
 #include "cli/print.hpp"
-#include "results/report/table.hpp"
+#include "report/table.hpp"
 #include "runner/interrupt.hpp"
 
 namespace hearsay::cli {

@@ -13,7 +13,7 @@
 
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
-#include "results/report/report.hpp"
+#include "report/report.hpp"
 
 namespace hearsay::cli {
 

@@ -17,8 +17,8 @@
 #include "base/errors.hpp"
 #include "base/replace_file.hpp"
 #include "cli/print.hpp"
-#include "programs/host/descriptor.hpp"
-#include "programs/host/guard.hpp"
+#include "host/descriptor.hpp"
+#include "host/guard.hpp"
 
 namespace hearsay::cli {
 namespace {

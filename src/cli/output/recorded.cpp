@@ -7,30 +7,30 @@
 
 #include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
-#include "models/control/guard.hpp"
-#include "models/live/cluster.hpp"
-#include "questions/remedies.hpp"
-#include "results/page/file.hpp"
-#include "results/page/recording.hpp"
+#include "http_nodes/cluster.hpp"
+#include "http_nodes/control/guard.hpp"
+#include "report/page/file.hpp"
+#include "report/page/recording.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
+#include "triage/remedies.hpp"
 
 namespace hearsay::cli {
 namespace {
 
 /// Remedies for the lost versions of a run. For a live run they come from the simulation, but only if that
 /// loses the same versions. For programs there are none in real time, since those runs do not repeat exactly.
-std::vector<page::Remedy> remedies_for(const scenario::Scenario& scenario, const measure::Outcome& run) {
+std::vector<page::Remedy> remedies_for(const scenario::Scenario& scenario, const metrics::Outcome& run) {
   constexpr std::uint64_t kMostToRepeat = 5'000'000;  // since the run is repeated for each remedy
-  if (questions::lost_in(run).empty() || run.interrupted || run.messages.sent > kMostToRepeat) return {};
+  if (triage::lost_in(run).empty() || run.interrupted || run.messages.sent > kMostToRepeat) return {};
   const bool is_program = !scenario.programs.command.empty();
   constexpr std::uint64_t kMostWork = 200'000;  // of all repeats of a program; `explain` has no such limit
   if (is_program && (run.lag || run.programs.value().work * scenario.faults.size() > kMostWork)) return {};
   runner::LocalRunner local;
-  if (is_program || run.world == "sim") return questions::remedies(local, scenario, run);
-  const measure::Outcome simulated = questions::run_again(local, scenario);
-  if (questions::lost_in(simulated) != questions::lost_in(run)) return {};
-  return questions::remedies(local, scenario, simulated);
+  if (is_program || run.world == "sim") return triage::remedies(local, scenario, run);
+  const metrics::Outcome simulated = triage::run_again(local, scenario);
+  if (triage::lost_in(simulated) != triage::lost_in(run)) return {};
+  return triage::remedies(local, scenario, simulated);
 }
 
 }  // namespace
@@ -60,7 +60,7 @@ runner::Run recording_worst(runner::Run run, Recorded& recorded) {
     lock.unlock();
     if (has_failure) return run(scenario, observer);
     Recorded own;
-    measure::Outcome outcome = recording(run, scenario.seed, own)(scenario, observer);
+    metrics::Outcome outcome = recording(run, scenario.seed, own)(scenario, observer);
     const Rank rank = {
         outcome.interrupted ? verdict::Verdict::pass : verdict::judge(scenario, outcome).verdict,
         scenario.seed};
@@ -75,9 +75,9 @@ runner::Run recording_worst(runner::Run run, Recorded& recorded) {
 }
 
 /// The token is secret, so nobody can change a run that will be judged.
-measure::Outcome run_on_a_page(const scenario::Scenario& scenario, engine::Observer& observer) {
+metrics::Outcome run_on_a_page(const scenario::Scenario& scenario, engine::Observer& observer) {
   page::Recorder recorder(observer, scenario.cluster.nodes);
-  live::Cluster cluster(scenario, recorder);
+  http_nodes::Cluster cluster(scenario, recorder);
   const std::uint16_t port = cluster.open_to_control(
       {.token = control::make_token(), .known = runner::known(), .recorder = &recorder, .watch_only = true});
   tell(fmt::format("Watch it on http://127.0.0.1:{}/\n", port));

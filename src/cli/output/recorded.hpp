@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "measure/outcome.hpp"
-#include "results/page/recorder.hpp"
-#include "results/report/report.hpp"
+#include "metrics/outcome.hpp"
+#include "report/page/recorder.hpp"
+#include "report/report.hpp"
 #include "runner/repeat.hpp"
 
 namespace hearsay::cli {
@@ -20,7 +20,7 @@ inline constexpr std::string_view kPageSummary =
 /// One run of a scenario.
 struct Recorded {
   std::unique_ptr<page::Recorder> recorder = {};
-  std::optional<measure::Outcome> outcome = {};
+  std::optional<metrics::Outcome> outcome = {};
 };
 
 /// Wraps `run` to record the run of this seed in `recorded`, which must outlive the runs.
@@ -32,7 +32,7 @@ runner::Run recording_worst(runner::Run run, Recorded& recorded);
 
 /// Runs a scenario in the live world, and serves a page that shows it meanwhile. Prints the address of the
 /// page.
-measure::Outcome run_on_a_page(const scenario::Scenario& scenario, engine::Observer& observer);
+metrics::Outcome run_on_a_page(const scenario::Scenario& scenario, engine::Observer& observer);
 
 /// The page with the recorded run, as one file. `result` has the verdict.
 std::string page_of(const report::Result& result, const Recorded& recorded);

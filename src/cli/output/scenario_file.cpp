@@ -5,7 +5,7 @@
 #include "base/errors.hpp"
 #include "base/replace_file.hpp"
 #include "base/unicode.hpp"
-#include "results/report/table.hpp"
+#include "report/table.hpp"
 #include "scenario/load.hpp"
 #include "scenario/written.hpp"
 

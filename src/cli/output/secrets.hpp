@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "results/report/masking.hpp"
+#include "report/masking.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::cli {

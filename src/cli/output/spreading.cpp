@@ -41,10 +41,10 @@ runner::Run noting_spread(runner::Run run, std::uint64_t seed, Spreading& spread
       };
 }
 
-std::vector<Duration> median_spread(const measure::Outcome& run, const Spreading& spreading) {
-  std::vector<const measure::VersionRecord*> committed;
-  for (const measure::VersionRecord& version : run.versions)
-    if (version.end == measure::End::committed && spreading.contains(version.version))
+std::vector<Duration> median_spread(const metrics::Outcome& run, const Spreading& spreading) {
+  std::vector<const metrics::VersionRecord*> committed;
+  for (const metrics::VersionRecord& version : run.versions)
+    if (version.end == metrics::End::committed && spreading.contains(version.version))
       committed.push_back(&version);
   if (committed.empty()) return {};
   const auto median = committed.begin() + static_cast<std::ptrdiff_t>((committed.size() - 1) / 2);

@@ -7,7 +7,7 @@
 #include <map>
 #include <vector>
 
-#include "measure/outcome.hpp"
+#include "metrics/outcome.hpp"
 #include "runner/repeat.hpp"
 
 namespace hearsay::cli {
@@ -24,6 +24,6 @@ runner::Run noting_spread(runner::Run run, std::uint64_t seed, Spreading& spread
 
 /// For the version of median latency: how long it took until one eighth, two eighths, … of the nodes held it.
 /// Empty if no version committed, or if fewer than half of the nodes held it.
-std::vector<Duration> median_spread(const measure::Outcome& run, const Spreading& spreading);
+std::vector<Duration> median_spread(const metrics::Outcome& run, const Spreading& spreading);
 
 }  // namespace hearsay::cli

@@ -8,8 +8,8 @@
 #include "base/shown.hpp"
 #include "base/unicode.hpp"
 #include "cli/output/own_folder.hpp"
-#include "results/verdict/verdict.hpp"
 #include "runner/worlds.hpp"
+#include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -44,7 +44,7 @@ bool AddedRuns::is_costly(const scenario::Scenario& scenario) const {
 }
 
 /// A scenario of programs gets an equal part of what the earlier ones have left.
-std::uint64_t AddedRuns::affordable_runs(std::size_t index, const measure::Outcome& merged) const {
+std::uint64_t AddedRuns::affordable_runs(std::size_t index, const metrics::Outcome& merged) const {
   if (!merged.programs)
     return static_cast<std::uint64_t>(
         1 + kTimeOfLiveRuns / std::max<Duration>(merged.duration / merged.runs, 100 * kMillisecond));
@@ -70,7 +70,7 @@ void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& pla
     job.step = scenario.programs.logs.empty() ? kStepOfPrograms : 1;
 
   if (is_simulated) {
-    job.enough = [this, &scenario, &plan, index, most](const measure::Outcome& merged) {
+    job.enough = [this, &scenario, &plan, index, most](const metrics::Outcome& merged) {
       const std::uint64_t budget = kMessagesOfSimulations / scenarios_.size();
       const std::uint64_t per_run = std::max<std::uint64_t>(merged.messages.sent / merged.runs, 1);
       plan.expect(index, std::min<std::uint64_t>(budget / per_run + 1, most));
@@ -80,7 +80,7 @@ void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& pla
     return;
   }
   job.enough = [this, &scenario, &plan, index, most,
-                expected = std::uint64_t{0}](measure::Outcome merged) mutable {
+                expected = std::uint64_t{0}](metrics::Outcome merged) mutable {
     if (is_costly(scenario)) merged.sequential = merged.runs > 1;
     const std::uint64_t limit = is_costly(scenario) ? affordable_runs(index, merged) : most;
     const std::uint64_t needed =
@@ -93,14 +93,14 @@ void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& pla
   };
 }
 
-void AddedRuns::settle(const scenario::Scenario& scenario, measure::Outcome& merged) {
+void AddedRuns::settle(const scenario::Scenario& scenario, metrics::Outcome& merged) {
   if (!may_add(scenario) || !is_costly(scenario)) return;
   merged.sequential = merged.runs > 1;
   if (merged.programs) calls_left_ -= std::min(calls_left_, merged.programs->effort.total().calls);
 }
 
 std::string cost_of_decision(const report::Result& result, Duration spent) {
-  const measure::Outcome& outcome = result.outcome;
+  const metrics::Outcome& outcome = result.outcome;
   if (!outcome.programs || outcome.lag || outcome.interrupted ||
       result.judgement.verdict != verdict::Verdict::inconclusive)
     return "";
@@ -108,7 +108,7 @@ std::string cost_of_decision(const report::Result& result, Duration spent) {
   for (const verdict::Judged& judged : result.judgement.expectations)
     if (judged.severity == scenario::Severity::fail) runs = std::max(runs, judged.runs_to_decide);
   if (runs == 0) return "";
-  const measure::Effort& effort = outcome.programs->effort;
+  const metrics::Effort& effort = outcome.programs->effort;
   const double share_of_run = static_cast<double>(effort.unshared().calls) /
                               static_cast<double>(std::max<std::uint64_t>(effort.total().calls, 1)) /
                               outcome.runs;

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "cli/runs/suite.hpp"
-#include "results/report/report.hpp"
+#include "report/report.hpp"
 #include "runner/runner.hpp"
 
 namespace hearsay::cli {
@@ -29,14 +29,14 @@ class AddedRuns {
   void allow(std::size_t index, runner::Job& job, runner::WorkPlan& plan) const;
 
   /// Call this with the merged runs of each scenario. It takes their work from the budget.
-  void settle(const scenario::Scenario& scenario, measure::Outcome& merged);
+  void settle(const scenario::Scenario& scenario, metrics::Outcome& merged);
 
  private:
   /// Whether the first run is judged as if it were the only one. Further runs then come only if the budget
   /// can give a verdict.
   bool is_costly(const scenario::Scenario& scenario) const;
 
-  std::uint64_t affordable_runs(std::size_t index, const measure::Outcome& merged) const;
+  std::uint64_t affordable_runs(std::size_t index, const metrics::Outcome& merged) const;
 
   const std::vector<scenario::Scenario>& scenarios_;
   const RunOptions& options_;

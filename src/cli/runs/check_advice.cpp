@@ -6,17 +6,17 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "checks/judge.hpp"
+#include "checks/kinds.hpp"
 #include "cli/input/variants.hpp"
-#include "programs/checks/judge.hpp"
-#include "programs/checks/kinds.hpp"
-#include "results/regression/unpaired_test.hpp"
+#include "regression/unpaired_test.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
 namespace {
 
-using questions::Comparison;
+using compare::Comparison;
 
 /// Gives each option that has changed a key its value from the baseline.
 CheckOptions as_in_baseline(CheckOptions options, const Comparison& work) {
@@ -121,7 +121,7 @@ std::vector<report::NextStep> next_steps(const std::vector<Comparison>& all, con
     has_improved |=
         std::ranges::count(check.changes, regression::Status::better, &regression::Change::status) > 0;
     looks_worse |= report::most_telling(check.changes) != nullptr;
-    for (const measure::Finding& failure :
+    for (const metrics::Finding& failure :
          checks::judge(check.result.scenario, check.result.outcome).failures())
       if (failure.run >= regression::kFirstRuns && !options.repeat)
         to_accept = std::max<std::uint64_t>({to_accept, check.result.outcome.runs, regression::kMostRuns});

@@ -10,12 +10,12 @@
 #include "cli/input/folders.hpp"
 #include "cli/input/old_options.hpp"
 #include "cli/output/output.hpp"
-#include "questions/check.hpp"
+#include "compare/check.hpp"
 #include "runner/local.hpp"
 
 namespace hearsay::cli {
 
-struct CheckOptions : questions::CheckTerms, SuiteOptions {
+struct CheckOptions : compare::CheckTerms, SuiteOptions {
   Overrides overrides;
   bool update = false;
   std::optional<std::uint32_t> repeat;
@@ -30,11 +30,11 @@ struct CheckOptions : questions::CheckTerms, SuiteOptions {
 std::string command_of(const CheckOptions& options, std::uint64_t runs = 0);
 
 /// The command that shows a run of the scenario, without its seed.
-std::string command_to_show(const questions::Comparison& work, const CheckOptions& options);
+std::string command_to_show(const compare::Comparison& work, const CheckOptions& options);
 
 /// Returns the commands that repeat the check, decide it, accept its changes, and add new scenarios. The new
 /// baseline must have each seed that failed, or that failure would be new again.
-std::vector<report::NextStep> next_steps(const std::vector<questions::Comparison>& all,
+std::vector<report::NextStep> next_steps(const std::vector<compare::Comparison>& all,
                                          const report::Checks& checks, const report::Conclusion& conclusion,
                                          const CheckOptions& options);
 

@@ -6,16 +6,16 @@
 #include <filesystem>
 
 #include "base/text.hpp"
+#include "checks/kinds.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/annotate.hpp"
-#include "programs/checks/kinds.hpp"
-#include "results/report/notes_text.hpp"
+#include "report/notes_text.hpp"
 #include "runner/interrupt.hpp"
 
 namespace hearsay::cli {
 namespace {
 
-using questions::Comparison;
+using compare::Comparison;
 
 /// Complains of an exception that a scenario ended with.
 Failure complained(const Comparison& work, const std::exception_ptr& thrown) {
@@ -29,13 +29,13 @@ Failure complained(const Comparison& work, const std::exception_ptr& thrown) {
 }
 
 /// Returns the exit code of an error that the scenario ended with.
-int add_to_report(const Comparison& work, questions::Checked checked, const CheckOptions& options,
+int add_to_report(const Comparison& work, compare::Checked checked, const CheckOptions& options,
                   report::Checks& checks) {
   const std::string command = command_of(options) + (options.update ? " --update" : "");
   if (checked.check) {
     checked.check->result.command = command;
     checked.check->show = command_to_show(work, options);
-    if (const measure::Outcome& outcome = checked.check->result.outcome; checks::storm_in(outcome) != nullptr)
+    if (const metrics::Outcome& outcome = checked.check->result.outcome; checks::storm_in(outcome) != nullptr)
       checked.check->show +=  // It must end, too.
           fmt::format(" --set clients.traffic_limit={}", checks::size_of_storm(outcome.programs.value()) - 1);
     checks.all.push_back(*std::move(checked.check));
@@ -64,8 +64,7 @@ std::string why_not_in_baseline(const Comparison& work, const CheckOptions& opti
 int run_check(const std::vector<Comparison>& all, const CheckOptions& options) {
   const runner::Stopwatch stopwatch;
   runner::LocalRunner local(options.jobs, progress_line(options.quiet));
-  std::vector<questions::Checked> checked =
-      questions::check(local, all, options, progress_line(options.quiet));
+  std::vector<compare::Checked> checked = compare::check(local, all, options, progress_line(options.quiet));
   report::Checks checks;
   int exit_code = runner::interrupted() ? kInterrupted : kPass;
   for (std::size_t i = 0; i < all.size(); ++i)
@@ -83,10 +82,10 @@ int run_check(const std::vector<Comparison>& all, const CheckOptions& options) {
 int run_update(const std::vector<Comparison>& all, const CheckOptions& options) {
   const bool exists = std::filesystem::exists(options.baseline);
   runner::LocalRunner local(options.jobs, progress_line(options.quiet));
-  std::vector<questions::NewBaseline> made = questions::measure_baseline(
-      local, all, exists ? baseline::read(options.baseline) : baseline::Baseline(), options,
-      progress_line(options.quiet));
-  if (runner::interrupted()) std::ranges::fill(made, questions::NewBaseline());
+  std::vector<compare::NewBaseline> made =
+      compare::measure_baseline(local, all, exists ? baseline::read(options.baseline) : baseline::Baseline(),
+                                options, progress_line(options.quiet));
+  if (runner::interrupted()) std::ranges::fill(made, compare::NewBaseline());
   report::Checks checks = {.all = {}, .is_update = true};
   baseline::Baseline blocks;
   int exit_code = runner::interrupted() ? kInterrupted : kPass;

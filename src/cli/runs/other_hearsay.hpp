@@ -7,8 +7,8 @@
 #include <string>
 
 #include "cli/input/arguments.hpp"
-#include "results/baseline/baseline.hpp"
 #include "scenario/scenario.hpp"
+#include "store/baseline/baseline.hpp"
 
 namespace hearsay::cli {
 

@@ -12,10 +12,10 @@
 #include "cli/exit_code.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/print.hpp"
-#include "questions/standing.hpp"
-#include "results/report/notes_text.hpp"
-#include "results/report/test_suite.hpp"
-#include "results/verdict/verdict.hpp"
+#include "compare/standing.hpp"
+#include "report/notes_text.hpp"
+#include "report/test_suite.hpp"
+#include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -85,7 +85,7 @@ std::size_t reference_of(const std::vector<Variant>& variants, const std::vector
       listed({allowed.begin(), allowed.end()}, "and")));
 }
 
-report::Row row_of(const Variant& variant, measure::Outcome outcome, std::optional<double> theory,
+report::Row row_of(const Variant& variant, metrics::Outcome outcome, std::optional<double> theory,
                    const std::string& command) {
   scenario::Scenario scenario = variant.scenario;
   if (const std::size_t facts = outcome.facts.size() / std::max(outcome.runs, 1U);
@@ -99,11 +99,11 @@ report::Row row_of(const Variant& variant, measure::Outcome outcome, std::option
 
 int show_comparison(report::Comparison comparison, std::optional<std::size_t> reference,
                     const RowOptions& options, std::optional<Duration> spent) {
-  if (reference) questions::set_against(comparison, *reference);
-  if (reference) questions::compare_at_equal_loss(comparison, *reference);
+  if (reference) compare::set_against(comparison, *reference);
+  if (reference) compare::compare_at_equal_loss(comparison, *reference);
   if (comparison.missing.empty() && options.outputs.any())
-    questions::mark_winner(comparison);  // only files show it
-  const questions::Undecided open = questions::find_undecided(comparison);
+    compare::mark_winner(comparison);  // only files show it
+  const compare::Undecided open = compare::find_undecided(comparison);
   comparison.advice =
       open.runs == 0
           ? open.obstacle

@@ -15,7 +15,7 @@
 #include "cli/input/old_options.hpp"
 #include "cli/input/variants.hpp"
 #include "cli/output/output.hpp"
-#include "results/report/comparison.hpp"
+#include "report/comparison.hpp"
 #include "runner/at_once.hpp"
 
 namespace hearsay::cli {
@@ -54,7 +54,7 @@ struct RowOptions {
 std::size_t reference_of(const std::vector<Variant>& variants, const std::vector<std::string>& asked);
 
 /// A row that has not been compared with the reference yet. `command` repeats it.
-report::Row row_of(const Variant& variant, measure::Outcome outcome, std::optional<double> theory,
+report::Row row_of(const Variant& variant, metrics::Outcome outcome, std::optional<double> theory,
                    const std::string& command);
 
 /// Compares the rows with the reference, and prints and writes the results. `reference` is its index, or

@@ -14,7 +14,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/output/secrets.hpp"
-#include "questions/earlier_presets.hpp"
+#include "compare/earlier_presets.hpp"
 #include "runner/at_once.hpp"
 #include "scenario/given_secrets.hpp"
 
@@ -35,26 +35,26 @@ std::string headline(const store::Plan& plan, const std::vector<Variant>& rows) 
 }
 
 std::vector<std::string> other_origins(store::Store& store, const std::string& program) {
-  std::map<std::pair<measure::Method, std::string>, std::size_t> rows;
+  std::map<std::pair<metrics::Method, std::string>, std::size_t> rows;
   for (const store::Origin& origin : store.origins())
-    if (origin.program != program || origin.method != measure::Method::present)
+    if (origin.program != program || origin.method != metrics::Method::present)
       ++rows[{origin.method, origin.program}];
   std::vector<std::string> lines;
   for (const auto& [origin, count] : rows) {
     const auto& [method, other] = origin;
     lines.push_back(fmt::format("Another release, {}, measured {} of {} rows.", printable(other), count,
                                 store.plan().rows.size()));
-    if (method == measure::Method::first)
+    if (method == metrics::Method::first)
       lines.back() += " So this sweep has publish.retry = false in all rows.";
-    if (method == measure::Method::third)
+    if (method == metrics::Method::third)
       lines.back() += " Its commits and latencies of programs have another meaning than today.";
-    if (method < measure::Method::third)
+    if (method < metrics::Method::third)
       lines.back() += " Its coverage, and its metrics of programs, may have another meaning than today.";
-    if (method < measure::Method::fifth)
+    if (method < metrics::Method::fifth)
       lines.back() +=
           " For built-in nodes, its live latencies may hold the machine's lag, and its coverage after a "
           "restart may be lower.";
-    if (method == measure::Method::fifth)
+    if (method == metrics::Method::fifth)
       lines.back() +=
           " If its servers restart, they owed fewer writes. If its built-in nodes pause over HTTP, they sent "
           "fewer messages.";
@@ -66,8 +66,8 @@ std::optional<std::string> keep_presets_of(const store::Plan& plan, std::vector<
   if (plan.scenario.starts_with(kMarkOfPresets)) return {};
   std::optional<std::string> told;
   for (Variant& row : rows) {
-    if (!questions::uses_preset(row.scenario)) continue;
-    questions::use_earlier_preset(row.scenario);
+    if (!compare::uses_preset(row.scenario)) continue;
+    compare::use_earlier_preset(row.scenario);
     told =
         "This store began without today's built-in protocol for Serf and Consul. So `like` means the simpler "
         "protocol swim in all rows. For today's protocol, sweep with another --store.";

@@ -9,7 +9,7 @@
 
 #include "cli/input/variants.hpp"
 #include "cli/runs/rows.hpp"
-#include "results/store/store.hpp"
+#include "store/store.hpp"
 
 namespace hearsay::cli {
 

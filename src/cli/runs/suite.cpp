@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/units.hpp"
+#include "checks/judge.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/output/own_folder.hpp"
@@ -18,13 +19,11 @@
 #include "cli/print.hpp"
 #include "cli/runs/added_runs.hpp"
 #include "cli/runs/suite_evidence.hpp"
-#include "programs/checks/judge.hpp"
-#include "programs/purpose.hpp"
-#include "results/report/layout.hpp"
-#include "results/report/notes_text.hpp"
-#include "results/report/report.hpp"
-#include "results/report/test_suite.hpp"
-#include "results/verdict/verdict.hpp"
+#include "harness/purpose.hpp"
+#include "report/layout.hpp"
+#include "report/notes_text.hpp"
+#include "report/report.hpp"
+#include "report/test_suite.hpp"
 #include "runner/determinism.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
@@ -33,6 +32,7 @@
 #include "runner/runner.hpp"
 #include "runner/tracing.hpp"
 #include "runner/worlds.hpp"
+#include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -189,7 +189,7 @@ class Suite {
   /// The runs of one scenario, merged.
   runner::Runs measure_all(const scenario::Scenario& scenario, runner::Watch& watch) {
     const bool is_exact = lies_in_own_folder(scenario.file) || scenario::is_regression_test(scenario);
-    runner::Job job = {.scenario = programs::prepare(scenario, {.trusts_workload = !is_exact}),
+    runner::Job job = {.scenario = harness::prepare(scenario, {.trusts_workload = !is_exact}),
                        .runs = options_.repeat_of(scenario).value_or(1),
                        .with_events = options_.outputs.has_trace() || options_.check_determinism,
                        .wrap = [&](const runner::Run& world) { return with_extras(world, scenario); }};

@@ -8,7 +8,7 @@
 #include "cli/output/kept_run.hpp"
 #include "cli/output/own_folder.hpp"
 #include "cli/output/secrets.hpp"
-#include "results/report/layout.hpp"
+#include "report/layout.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/written.hpp"
 
@@ -18,7 +18,7 @@ namespace {
 bool runs_programs(const scenario::Scenario& scenario) { return !scenario.programs.command.empty(); }
 
 /// Returns the result of one of the runs, whose scenario makes only that run.
-report::Result result_of_one(const report::Result& all, const measure::Outcome& run) {
+report::Result result_of_one(const report::Result& all, const metrics::Outcome& run) {
   if (all.outcome.runs == 1 && !all.scenario.run.repeat) return all;
   report::Result one = {all.scenario, run, {}, all.command, {}, all.program};
   scenario::set_seed(one.scenario, run.seed);

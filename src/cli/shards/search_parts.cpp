@@ -20,11 +20,11 @@
 #include "cli/output/precious.hpp"
 #include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
-#include "results/record/files.hpp"
-#include "results/report/table.hpp"
-#include "results/report/tried.hpp"
+#include "report/table.hpp"
+#include "report/tried.hpp"
 #include "runner/slurm.hpp"
 #include "scenario/given_secrets.hpp"
+#include "store/record/files.hpp"
 
 namespace hearsay::cli {
 namespace {

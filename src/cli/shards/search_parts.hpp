@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "cli/shards/shards.hpp"
-#include "results/record/nights.hpp"
-#include "results/report/report.hpp"
+#include "report/report.hpp"
+#include "store/record/nights.hpp"
 
 namespace hearsay::cli {
 

@@ -15,8 +15,8 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/program_file.hpp"
-#include "results/store/checksum.hpp"
 #include "runner/slurm.hpp"
+#include "store/checksum.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -16,9 +16,9 @@
 #include "cli/input/arguments.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/stored.hpp"
-#include "results/store/part.hpp"
 #include "runner/local.hpp"
 #include "runner/slurm.hpp"
+#include "store/part.hpp"
 
 namespace hearsay::cli {
 namespace {

@@ -9,7 +9,7 @@
 #include "cli/input/variants.hpp"
 #include "cli/output/output.hpp"
 #include "cli/shards/shards.hpp"
-#include "results/store/store.hpp"
+#include "store/store.hpp"
 
 namespace hearsay::cli {
 

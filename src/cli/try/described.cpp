@@ -36,13 +36,13 @@ std::optional<std::string> text_of_known_server(const std::string& command) {
   return has_common_name(program) && placing.is_in(command) ? std::nullopt : known_description(command);
 }
 
-questions::Subject subject_of_description(const scenario::Scenario& scenario) {
-  questions::Subject subject = questions::subject_of(scenario);
+search::Subject subject_of_description(const scenario::Scenario& scenario) {
+  search::Subject subject = search::subject_of(scenario);
   subject.is_known_server = is_known_server(scenario.programs);
   return subject;
 }
 
-questions::Subject subject_of_file(const std::string& path, const std::vector<std::string>& settings) {
+search::Subject subject_of_file(const std::string& path, const std::vector<std::string>& settings) {
   const scenario::Scenario scenario = load({own_or_example(path)}, settings).front();
   if (scenario.programs.command.empty())
     throw InputError(fmt::format(
@@ -69,11 +69,11 @@ bool is_plain_node(const std::string& command) {
   return command.find("{port}") != std::string::npos && command.find("{peer") != std::string::npos;
 }
 
-std::optional<questions::Subject> described_subject(const std::string& command,
-                                                    const std::vector<std::string>& settings) {
+std::optional<search::Subject> described_subject(const std::string& command,
+                                                 const std::vector<std::string>& settings) {
   const ProgramInCommand written = program_in(command);
   if (names_a_description(written.program)) {
-    questions::Subject subject = subject_of_file(written.program, settings);
+    search::Subject subject = subject_of_file(written.program, settings);
     tell_notices(subject.file);
     const std::string_view arguments = trimmed(written.after);
     subject.command =

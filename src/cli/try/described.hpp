@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "programs/drafting/first_look.hpp"
-#include "questions/try/subject.hpp"
+#include "discovery/drafting/first_look.hpp"
+#include "search/suite/subject.hpp"
 
 namespace hearsay::cli {
 
@@ -16,8 +16,8 @@ namespace hearsay::cli {
 /// Its further words go to the end of the described command. A command with {port} and {peer} is a plain HTTP
 /// node. A program that is really called "redis" is no known server. Throws InputError for a bad file, and
 /// CannotRun if a known server is not installed.
-std::optional<questions::Subject> described_subject(const std::string& command,
-                                                    const std::vector<std::string>& settings);
+std::optional<search::Subject> described_subject(const std::string& command,
+                                                 const std::vector<std::string>& settings);
 
 /// Returns the file or the known server that a command begins with. It is empty for any other command.
 std::string description_named_by(const std::string& command);

@@ -25,29 +25,29 @@ constexpr std::array<std::string_view, 15> kKeysOfStart = {
 /// A search takes these parts of a description, besides [nodes].
 constexpr std::array<std::string_view, 3> kPartsThatJudge = {"expect", "known", "search"};
 
-const scenario::Table& written_description(const questions::Subject& subject) {
+const scenario::Table& written_description(const search::Subject& subject) {
   static const scenario::Table none;
   return subject.file.written ? *subject.file.written : none;
 }
 
-const scenario::Table& written_nodes(const questions::Subject& subject) {
+const scenario::Table& written_nodes(const search::Subject& subject) {
   const scenario::Member* const nodes = written_description(subject).find("nodes");
   return nodes != nullptr ? std::get<scenario::Table>(nodes->node.value) : subject.keys;
 }
 
 /// Returns all that a key says, with the values of its description filled in.
 std::string meaning_of_key(const scenario::Table& table, std::string_view key,
-                           const questions::Subject& subject) {
+                           const search::Subject& subject) {
   const scenario::Member* const member = table.find(key);
   return member == nullptr
              ? ""
              : scenario::filled(scenario::toml_lines({{*member}}), {subject.file.programs.values});
 }
 
-std::set<std::string_view> differing_keys_of_nodes(const questions::Subject& old,
-                                                   const questions::Subject& subject) {
+std::set<std::string_view> differing_keys_of_nodes(const search::Subject& old,
+                                                   const search::Subject& subject) {
   std::set<std::string_view> keys;
-  for (const questions::Subject* each : {&old, &subject})
+  for (const search::Subject* each : {&old, &subject})
     for (const scenario::Member& member : written_nodes(*each).members)
       if (meaning_of_key(written_nodes(old), member.key, old) !=
           meaning_of_key(written_nodes(subject), member.key, subject))
@@ -57,7 +57,7 @@ std::set<std::string_view> differing_keys_of_nodes(const questions::Subject& old
 
 /// Returns the old command behind words that turn the variables of the new description into the old ones.
 /// `own` are the values that differ.
-std::string with_old_variables(const questions::Subject& old, const questions::Subject& subject,
+std::string with_old_variables(const search::Subject& old, const search::Subject& subject,
                                const scenario::Values& own) {
   const std::vector<std::string>& before = old.file.programs.environment;
   const std::vector<std::string>& now = subject.file.programs.environment;
@@ -77,7 +77,7 @@ std::string with_old_variables(const questions::Subject& old, const questions::S
 
 }  // namespace
 
-std::string command_of_old_description(const questions::Subject& old, const questions::Subject& subject) {
+std::string command_of_old_description(const search::Subject& old, const search::Subject& subject) {
   for (const std::string_view key : differing_keys_of_nodes(old, subject))
     if (std::ranges::count(kKeysOfStart, key) > 0)
       throw InputError(fmt::format(
@@ -94,14 +94,14 @@ std::string command_of_old_description(const questions::Subject& old, const ques
   return scenario::filled_command(with_old_variables(old, subject, own), {own});
 }
 
-std::string command_of_old_server(const questions::Subject& old, const questions::Subject& subject) {
+std::string command_of_old_server(const search::Subject& old, const search::Subject& subject) {
   scenario::Values own = old.file.programs.values;
   std::erase_if(own, [&](const auto& each) { return subject.file.programs.values.contains(each.first); });
   return scenario::filled_command(old.command, {own});
 }
 
-std::vector<std::string_view> keys_that_do_not_count(const questions::Subject& old,
-                                                     const questions::Subject& subject) {
+std::vector<std::string_view> keys_that_do_not_count(const search::Subject& old,
+                                                     const search::Subject& subject) {
   std::vector<std::string_view> keys;
   for (const std::string_view key : differing_keys_of_nodes(old, subject))
     if (std::ranges::count(kKeysInOldCommand, key) + std::ranges::count(kKeysOfStart, key) == 0)

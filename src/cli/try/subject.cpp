@@ -19,13 +19,13 @@
 #include "cli/print.hpp"
 #include "cli/try/described.hpp"
 #include "cli/try/old_description.hpp"
-#include "programs/maelstrom/probe.hpp"
-#include "programs/workload/kinds.hpp"
-#include "questions/tests/profile.hpp"
+#include "harness/maelstrom/probe.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "scenario/placeholders.hpp"
 #include "scenario/written.hpp"
+#include "search/suite/profile.hpp"
+#include "workload/kinds.hpp"
 
 namespace hearsay::cli {
 
@@ -91,10 +91,10 @@ std::string why_it_ends_at_once(const std::string& command, const drafting::List
 
 std::optional<Probed> probe_unknown(const std::string& command, const SubjectOptions& options) {
   const drafting::Listening alone = refuse_server(command);
-  const programs::Found found = programs::probe({.command = command,
-                                                 .nodes = options.nodes.value_or(questions::kUsualNodes),
-                                                 .workload = options.workload,
-                                                 .is_interrupted = runner::interrupted});
+  const harness::Found found = harness::probe({.command = command,
+                                               .nodes = options.nodes.value_or(search::kUsualNodes),
+                                               .workload = options.workload,
+                                               .is_interrupted = runner::interrupted});
   if (found.interrupted) return {};
   const std::string hint = found.workloads.empty() ? why_it_may_not_start(command) : "";
   if (found.workloads.empty() && alone.ends_unasked && hint.empty())
@@ -116,11 +116,11 @@ void check_setting(const std::string& setting) {
 }
 
 /// Describes a Maelstrom program that has no file.
-questions::Subject with_settings(const questions::Subject& probed, const std::vector<std::string>& settings) {
+search::Subject with_settings(const search::Subject& probed, const std::vector<std::string>& settings) {
   const std::string text =
-      fmt::format("cluster.nodes = {}\nnodes.command = {}\nnodes.workload = {}\n", questions::kUsualNodes,
+      fmt::format("cluster.nodes = {}\nnodes.command = {}\nnodes.workload = {}\n", search::kUsualNodes,
                   scenario::toml_string(probed.command), scenario::toml_string(probed.workload));
-  questions::Subject subject = questions::subject_of(runner::load_text(text, probed.command, settings));
+  search::Subject subject = search::subject_of(runner::load_text(text, probed.command, settings));
   if (std::ranges::none_of(settings, [](const std::string& each) { return each.starts_with("cluster."); }))
     subject.nodes.reset();
   return subject;
@@ -129,13 +129,13 @@ questions::Subject with_settings(const questions::Subject& probed, const std::ve
 /// The old release has the description of the new one. Only its command differs. Returns false if
 /// interrupted.
 bool add_old_release(Probed& probed, bool is_described, const SubjectOptions& options) {
-  questions::Subject& subject = probed.subject;
+  search::Subject& subject = probed.subject;
   if (subject.keys.find("group") != nullptr)
     throw InputError("--from cannot be combined with [[nodes.group]]: it chooses the old nodes itself");
   if (subject.has_one_process())
     throw InputError("--from cannot be combined with one_process: all nodes share one command");
   const std::string command = checked_command(options.from);
-  const std::optional<questions::Subject> old = described_subject(command, options.set);
+  const std::optional<search::Subject> old = described_subject(command, options.set);
   if (old && &old->profile() != &subject.profile())
     throw InputError("--from: one release is a server, but the other speaks Maelstrom's protocol");
   if (old && lower_case(program_in(command).program).ends_with(".toml")) {
@@ -165,14 +165,14 @@ std::optional<Probed> probe_subject(const std::string& command, const SubjectOpt
   be_guarded();
   runner::catch_interrupts();
   for (const std::string& setting : options.set) check_setting(setting);
-  const std::optional<questions::Subject> described = described_subject(command, options.set);
+  const std::optional<search::Subject> described = described_subject(command, options.set);
   scenario::Scenario started = described ? described->file : scenario::Scenario();
   started.programs.command = described ? described->command : command;
   note_secrets(started);
   std::optional<Probed> probed =
       described ? Probed{*described, {}, described->file.files} : probe_unknown(command, options);
   if (!probed) return {};
-  questions::Subject& subject = probed->subject;
+  search::Subject& subject = probed->subject;
   if (!described && !options.set.empty()) {
     subject = with_settings(subject, options.set);
     note_secrets(subject.file);

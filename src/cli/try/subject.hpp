@@ -10,8 +10,8 @@
 
 #include "base/errors.hpp"
 #include "base/ids.hpp"
-#include "programs/drafting/first_look.hpp"
-#include "questions/tests/test.hpp"
+#include "discovery/drafting/first_look.hpp"
+#include "search/suite/test.hpp"
 
 namespace hearsay::cli {
 
@@ -30,7 +30,7 @@ struct SubjectOptions {
 };
 
 struct Probed {
-  questions::Subject subject;
+  search::Subject subject;
   std::vector<std::string> other_workloads;  ///< that it solves, too
   std::vector<std::string> files = {};       ///< The descriptions of both releases were read from these.
 };

@@ -16,28 +16,28 @@
 #include "cli/output/scenario_file.hpp"
 #include "cli/print.hpp"
 #include "cli/try/described.hpp"
-#include "questions/extension.hpp"
-#include "questions/tests/builtin_suite.hpp"
-#include "questions/tests/list.hpp"
-#include "questions/tests/standard.hpp"
-#include "questions/tests/suite_cost.hpp"
-#include "results/report/layout.hpp"
-#include "results/report/table.hpp"
+#include "report/layout.hpp"
+#include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/toml.hpp"
+#include "search/builtin_suite.hpp"
+#include "search/list.hpp"
+#include "search/standard.hpp"
+#include "search/suite_cost.hpp"
+#include "triage/extension.hpp"
 
 namespace hearsay::cli {
 namespace {
 
-std::string file_of_test(const questions::Test& row) {
+std::string file_of_test(const search::Test& row) {
   std::string name = row.name;
   std::ranges::replace(name, ' ', '-');
   return name + ".toml";
 }
 
-std::string remark_on_test(const questions::StandardTest& test) {
+std::string remark_on_test(const search::StandardTest& test) {
   std::vector<std::string> parts;
   if (!test.row.why_not.empty()) parts.push_back("left out: " + test.row.why_not);
   if (!test.failures.empty()) parts.push_back(fmt::format("fails today: {}", fmt::join(test.failures, "; ")));
@@ -45,10 +45,10 @@ std::string remark_on_test(const questions::StandardTest& test) {
   return printable(fmt::format("{}", fmt::join(parts, "; it ")));
 }
 
-std::string overview_of(const questions::StandardSuite& suite) {
+std::string overview_of(const search::StandardSuite& suite) {
   report::Table table({{"", report::Align::left}, {"", report::Align::left}, {"", report::Align::left}});
   bool has_failures = false;
-  for (const questions::StandardTest& test : suite.tests) {
+  for (const search::StandardTest& test : suite.tests) {
     table.add({!test.row.why_not.empty() ? "-"
                : test.failures.empty()   ? "✓"
                                          : "!",
@@ -56,7 +56,7 @@ std::string overview_of(const questions::StandardSuite& suite) {
     has_failures |= test.row.why_not.empty() && !test.failures.empty();
   }
   std::string text = table.text("  ", columns_of(1)) + '\n';
-  for (const questions::StandardTest& test : suite.tests)
+  for (const search::StandardTest& test : suite.tests)
     if (!test.error.empty())
       text += fmt::format("{} could not run: {}\n\n", file_of_test(test.row), printable(test.error, "\n"));
   if (suite.detection)
@@ -71,18 +71,18 @@ std::string overview_of(const questions::StandardSuite& suite) {
   return text;
 }
 
-std::string time_of(const questions::SuiteCost::Runs& runs) {
+std::string time_of(const search::SuiteCost::Runs& runs) {
   return runner::in_words(static_cast<double>(runs.time) / kSecond);
 }
 
-std::string early_estimate(const questions::SuiteCost& cost) {
+std::string early_estimate(const search::SuiteCost& cost) {
   return fmt::format(
       "a first estimate, from one scenario: the baseline will take about {} of processor time, and a check "
       "{}",
       time_of(cost.baseline), time_of(cost.check));
 }
 
-std::string sentences_on_cost(const questions::SuiteCost& cost) {
+std::string sentences_on_cost(const search::SuiteCost& cost) {
   std::string text = fmt::format(
       "The baseline takes about {} of processor time ({} runs), and a check of an unchanged build {} ({} "
       "runs).",
@@ -149,13 +149,13 @@ class NewFiles {
 
 }  // namespace
 
-TestFiles::TestFiles(const std::string& command, const questions::Subject& subject)
+TestFiles::TestFiles(const std::string& command, const search::Subject& subject)
     : subject_(subject), name_(description_named_by(command)) {
   if (!name_.empty()) description_ = load({name_}, std::vector<std::string>()).front();
 }
 
-std::string TestFiles::text_of(const questions::Test& row, const std::filesystem::path& path) const {
-  std::string whole = questions::toml_of(row, subject_);
+std::string TestFiles::text_of(const search::Test& row, const std::filesystem::path& path) const {
+  std::string whole = search::toml_of(row, subject_);
   if (!description_) return whole;
   const bool is_absolute = name_.starts_with('/');
   // No relative path is right wherever a pipe may lead. A copy of containers would pin today's images, so
@@ -175,28 +175,28 @@ std::string TestFiles::text_of(const questions::Test& row, const std::filesystem
                     printable(name_)));
   const std::string name = is_lost_in_pipe ? (std::filesystem::current_path() / name_).string() : name_;
   return as_comment(row.comment()) + line_of_extends(name, move_together ? path : "") +
-         questions::keys_beyond(*description_, {.rest = scenario::parse_toml(whole, row.name)},
-                                subject_.command);
+         triage::keys_beyond(*description_, {.rest = scenario::parse_toml(whole, row.name)},
+                             subject_.command);
 }
 
 void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::uint64_t seed) const {
-  for (const questions::Test& row : questions::standard_tests(subject_, seed))
+  for (const search::Test& row : search::standard_tests(subject_, seed))
     NewFiles::need_free(folder / file_of_test(row));
   NewFiles files;
   files.make_folder(folder);
 
   runner::LocalRunner runner(1);
-  questions::SuiteCostMeter meter(runner);
-  const auto measure_cost = [&](const questions::Test& test, std::size_t tests) {
-    meter.measure(questions::scenario_of(test, subject_));
+  search::SuiteCostMeter meter(runner);
+  const auto measure_cost = [&](const search::Test& test, std::size_t tests) {
+    meter.measure(search::scenario_of(test, subject_));
     if (meter.measured() == 1 && !runner::interrupted())
       progress_line().notice(early_estimate(meter.cost_of(tests)));
   };
-  const questions::StandardSuite suite =
-      questions::standard_suite(runner, subject_, seed, progress_line(), measure_cost);
+  const search::StandardSuite suite =
+      search::standard_suite(runner, subject_, seed, progress_line(), measure_cost);
   if (runner::interrupted()) throw runner::Interrupted();
   std::uint64_t written = 0;
-  for (const questions::StandardTest& test : suite.tests) {
+  for (const search::StandardTest& test : suite.tests) {
     if (!test.row.why_not.empty()) continue;
     const std::filesystem::path path = folder / file_of_test(test.row);
     files.write(path, text_of(test.row, path));
@@ -211,23 +211,23 @@ void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::u
 
 void write_builtin_suite(const std::string& description, const scenario::Scenario& scenario,
                          const std::filesystem::path& folder, std::optional<std::uint64_t> seed) {
-  const std::vector<questions::SuiteFile> suite = questions::builtin_suite(scenario);
-  for (const questions::SuiteFile& file : suite) NewFiles::need_free(folder / file.name);
+  const std::vector<search::SuiteFile> suite = search::builtin_suite(scenario);
+  for (const search::SuiteFile& file : suite) NewFiles::need_free(folder / file.name);
   NewFiles files;
   files.make_folder(folder);
   report::Table table({{"", report::Align::left}, {"", report::Align::left}, {"", report::Align::left}});
   std::vector<std::string> written;
-  for (const questions::SuiteFile& file : suite) {
+  for (const search::SuiteFile& file : suite) {
     const bool fits = file.why_not.empty();
     table.add({fits ? "✓" : "-", file.name,
                fits ? file.purpose.substr(0, file.purpose.find('.')) : "left out: " + file.why_not});
     if (!fits) continue;
     const std::filesystem::path path = folder / file.name;
-    const bool is_calm = file.name == questions::kCalmFile;
-    files.write(
-        path, as_comment(file.purpose) +
-                  (is_calm ? line_of_extends(description, path) : line_of_extends(questions::kCalmFile, "")) +
-                  (is_calm && seed ? fmt::format("seed = {}\n", *seed) : "") + file.keys);
+    const bool is_calm = file.name == search::kCalmFile;
+    files.write(path,
+                as_comment(file.purpose) +
+                    (is_calm ? line_of_extends(description, path) : line_of_extends(search::kCalmFile, "")) +
+                    (is_calm && seed ? fmt::format("seed = {}\n", *seed) : "") + file.keys);
     written.push_back(path.string());
   }
   try {

@@ -6,24 +6,24 @@
 #include <optional>
 #include <string>
 
-#include "questions/tests/test.hpp"
+#include "search/suite/test.hpp"
 
 namespace hearsay::cli {
 
 class TestFiles {
  public:
   /// The user has named the subject with this command. The subject must outlive this object.
-  TestFiles(const std::string& command, const questions::Subject& subject);
+  TestFiles(const std::string& command, const search::Subject& subject);
 
   /// `path` is where the file will be. It is empty if that is not known.
-  std::string text_of(const questions::Test& row, const std::filesystem::path& path) const;
+  std::string text_of(const search::Test& row, const std::filesystem::path& path) const;
 
   /// Measures the program, writes the standard suite, and tells what to do next. It replaces no file, and
   /// writes all files or none.
   void write_standard_suite(const std::filesystem::path& folder, std::uint64_t seed) const;
 
  private:
-  const questions::Subject& subject_;
+  const search::Subject& subject_;
   std::string name_;  // of the description
   std::optional<scenario::Scenario> description_;
 };

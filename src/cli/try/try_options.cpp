@@ -12,7 +12,7 @@
 #include "cli/input/unknown_word.hpp"
 #include "cli/print.hpp"
 #include "cli/try/described.hpp"
-#include "results/report/table.hpp"
+#include "report/table.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -81,10 +81,10 @@ void complete_options(TryOptions& options, const CLI::App& command) {
   tried_command(options.command);
   if (!options.searches() && (options.time || options.runs > 0U))
     throw InputError(fmt::format("{} is for the generated runs, which --only leaves out; add --only {}",
-                                 options.time ? "--for" : "--runs", questions::kSearch));
+                                 options.time ? "--for" : "--runs", search::kSearch));
   if (!options.only.empty() && options.searches() && options.runs == 0U)
     throw InputError(
-        fmt::format("--runs 0 leaves out the test {}, which --only asks for", quote(questions::kSearch)));
+        fmt::format("--runs 0 leaves out the test {}, which --only asks for", quote(search::kSearch)));
   for (const std::string& test : options.only) options.subject.crash |= test.starts_with("crash");
   const ShardOptions& shards = options.shards;
   if (!options.store.empty() && !shards.shard && !shards.on_slurm)

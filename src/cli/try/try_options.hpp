@@ -13,8 +13,8 @@
 #include "cli/output/kept_run.hpp"
 #include "cli/shards/shards.hpp"
 #include "cli/try/subject.hpp"
-#include "questions/tests/test.hpp"
 #include "runner/local.hpp"
+#include "search/suite/test.hpp"
 
 namespace hearsay::cli {
 
@@ -34,7 +34,7 @@ struct TryOptions {
   bool keeps_failure = true;
 
   /// Whether the tests that run have the generated ones among them.
-  bool searches() const { return only.empty() || std::ranges::count(only, questions::kSearch) > 0; }
+  bool searches() const { return only.empty() || std::ranges::count(only, search::kSearch) > 0; }
 };
 
 /// The command for the shell. Throws InputError.

@@ -20,18 +20,18 @@
 #include "cli/shards/search_parts.hpp"
 #include "cli/try/described.hpp"
 #include "faults/kinds.hpp"
-#include "programs/images/image.hpp"
-#include "questions/tests/list.hpp"
-#include "questions/tests/profile.hpp"
-#include "results/report/layout.hpp"
-#include "results/report/table.hpp"
+#include "harness/images/image.hpp"
+#include "report/layout.hpp"
+#include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/given_secrets.hpp"
-#include "search/generate.hpp"
+#include "search/list.hpp"
+#include "search/suite/profile.hpp"
+#include "testgen/generate.hpp"
 
 namespace hearsay::cli {
 
-TryPrinter::TryPrinter(const TryOptions& options, const questions::Subject& subject, record::Record& record)
+TryPrinter::TryPrinter(const TryOptions& options, const search::Subject& subject, record::Record& record)
     : options_(options),
       outputs_(options.outputs),
       subject_(subject),
@@ -64,9 +64,9 @@ void TryPrinter::save_part() try {
   complain(fmt::format("{}\n", error.what()));
 }
 
-void TryPrinter::found(const record::Item& bug, const questions::Test& row, record::Example& example) {
+void TryPrinter::found(const record::Item& bug, const search::Test& row, record::Example& example) {
   if (example.scenario.empty()) return;
-  if (bug.of == record::Item::Of::warning && row.name == questions::kShrinking)
+  if (bug.of == record::Item::Of::warning && row.name == search::kShrinking)
     example.repeat = command_to_repeat(row);  // A search for a warning shrinks nothing.
   else if (bug.of == record::Item::Of::warning)
     example.repeat = command_of_search(options_.time ? rounds_until(row) : options_.runs, bug.name);
@@ -107,7 +107,7 @@ void TryPrinter::progress(const std::string& line) { heartbeat_.progress(line); 
 void TryPrinter::takes_long(const std::string& sentence) { heartbeat_.notice(sentence); }
 
 void tell_heading(const std::string& command, const Probed& probed, const TryOptions& options) {
-  const questions::Subject& subject = probed.subject;
+  const search::Subject& subject = probed.subject;
   std::string heading = fmt::format("{}: {}", command, subject.profile().title(subject));
   for (const std::string& other : probed.other_workloads)
     heading += fmt::format("; it also solves \"{0}\": to test that, add --workload {0}", other);
@@ -127,16 +127,16 @@ void tell_heading(const std::string& command, const Probed& probed, const TryOpt
 }
 
 /// Returns how many runs this shard has drawn when it has judged the row.
-std::uint64_t TryPrinter::rounds_until(const questions::Test& row) const {
-  return row.name == questions::kSearch ? search::number_of_run(row.test.seed) / record_.identity.shards + 1
-                                        : part_.rounds;
+std::uint64_t TryPrinter::rounds_until(const search::Test& row) const {
+  return row.name == search::kSearch ? testgen::number_of_run(row.test.seed) / record_.identity.shards + 1
+                                     : part_.rounds;
 }
 
 /// A command that writes the scenario of a fixed row, and runs it. The search draws from what it has seen of
 /// the program, so only `try` itself repeats one of its runs.
-std::string TryPrinter::command_to_repeat(const questions::Test& row) const {
+std::string TryPrinter::command_to_repeat(const search::Test& row) const {
   if (!row.is_fixed()) return command_of_search(rounds_until(row));
-  const questions::Test written = questions::test_named(row.name, subject_, row.test.seed);
+  const search::Test written = search::test_named(row.name, subject_, row.test.seed);
   std::string with = shell_word(row.name) + options_.subject.options();
   if (subject_.crash && row.name != "crash") with += " --crash";
   if (row.test.seed != 1) with += fmt::format(" --seed {}", row.test.seed);
@@ -151,7 +151,7 @@ std::string TryPrinter::command_to_repeat(const questions::Test& row) const {
   set("publish.interval", row.test.interval, written.test.interval);
   if (subject_.is_polled() && !row.test.is_timed) settings += " --set clients.timed=false";
   for (std::size_t i = 0; i < row.test.steps.size(); ++i) {
-    const search::Step& step = row.test.steps[i];
+    const testgen::Step& step = row.test.steps[i];
     set(fmt::format("fault.{}.{}", step.name, faults::kind_named(step.kind).length_key), step.length(),
         written.test.steps.at(i).length());
     set(fmt::format("fault.{}.at", step.name), step.at(), written.test.steps.at(i).at());
@@ -197,7 +197,7 @@ runner::Run TryPrinter::playing(const runner::Run& world) {
   };
 }
 
-void TryPrinter::examined(const questions::Counterexample& failure, record::Example& told) {
+void TryPrinter::examined(const search::Counterexample& failure, record::Example& told) {
   progress("");
   heartbeat_.advance_aside({});
   save_part();
@@ -206,7 +206,8 @@ void TryPrinter::examined(const questions::Counterexample& failure, record::Exam
   if (failure.has_run)
     effort_of_reports_ += outputs_.keep_run_of(
         told, failure.smallest ? std::move(played) : Recorded(),
-        {failure.original, failure.smallest ? failure.smallest->thresholds : std::vector<search::Threshold>(),
+        {failure.original,
+         failure.smallest ? failure.smallest->thresholds : std::vector<testgen::Threshold>(),
          failure.work_left, failure.finding.places, !failure.smallest});
   if (options_.keeps_going) outputs_.say("\n");
 }
@@ -219,7 +220,7 @@ void TryPrinter::joined(record::Example& symptom, const record::Example& failure
   symptom.repeat = failure.repeat;
 }
 
-int TryPrinter::conclude(const questions::Trial& trial) {
+int TryPrinter::conclude(const search::Trial& trial) {
   if (options_.keeps_failure) outputs_.keep_warnings(record_.examples);
   part_.spent = spent_before_ + stopwatch_.passed();
   report::Tried tried = result();

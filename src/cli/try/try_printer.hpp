@@ -11,32 +11,32 @@
 #include "cli/heartbeat.hpp"
 #include "cli/try/subject.hpp"
 #include "cli/try/try_options.hpp"
-#include "questions/try/try.hpp"
-#include "results/report/tried.hpp"
+#include "report/tried.hpp"
+#include "search/try.hpp"
 
 namespace hearsay::cli {
 
 /// Prints each result when the record has it, and saves the part of a shard. A new failure is on disk before
 /// it is printed: in its folder, and in that part.
-class TryPrinter final : public questions::TryListener {
+class TryPrinter final : public search::TryListener {
  public:
   /// All arguments must outlive it. The record has only the part of this process.
-  TryPrinter(const TryOptions& options, const questions::Subject& subject, record::Record& record);
+  TryPrinter(const TryOptions& options, const search::Subject& subject, record::Record& record);
 
   report::Tried result() const;
 
   /// Prints the summary, writes the formats and the part, and returns the exit code.
-  int conclude(const questions::Trial& trial);
+  int conclude(const search::Trial& trial);
 
   /// After a trial with --warning: keeps the run of that warning in a folder. Returns the exit code.
   int keep_warning();
 
-  void examined(const questions::Counterexample& failure, record::Example& example) override;
+  void examined(const search::Counterexample& failure, record::Example& example) override;
 
  private:
   void advanced(double share) override;
   void shrinks(double share) override { heartbeat_.advance_aside(share); }
-  void found(const record::Item& bug, const questions::Test& row, record::Example& example) override;
+  void found(const record::Item& bug, const search::Test& row, record::Example& example) override;
   void recorded(bool has_news) override;
   void progress(const std::string& line) override;
   void takes_long(const std::string& sentence) override;
@@ -46,14 +46,14 @@ class TryPrinter final : public questions::TryListener {
   bool saves_a_part() const { return options_.shards.shard && options_.warning.empty(); }
   void save_part();
   void print_new(const std::vector<record::Line>& lines);
-  std::uint64_t rounds_until(const questions::Test& row) const;
+  std::uint64_t rounds_until(const search::Test& row) const;
   std::string command_to_keep(const record::Example& failure) const;
-  std::string command_to_repeat(const questions::Test& row) const;
+  std::string command_to_repeat(const search::Test& row) const;
   std::string command_of_search(std::optional<std::uint64_t> rounds, const std::string& warning = "") const;
 
   const TryOptions& options_;
   const TrialOutputs& outputs_;
-  const questions::Subject& subject_;
+  const search::Subject& subject_;
   record::Record& record_;
   record::Part& part_;
   Duration spent_before_ = part_.spent;
@@ -63,7 +63,7 @@ class TryPrinter final : public questions::TryListener {
   runner::Stopwatch stopwatch_;
   double share_done_ = 0;
   Heartbeat& heartbeat_ = heartbeat();
-  measure::Effort effort_of_reports_;
+  metrics::Effort effort_of_reports_;
   Recorded played_;
 };
 

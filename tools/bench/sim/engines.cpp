@@ -1,7 +1,7 @@
 // The engines of virtual time, called as a library.
 
 #include "cli/input/load.hpp"
-#include "models/sim/simulation.hpp"
+#include "sim/simulation.hpp"
 #include "tools/bench/exchange.hpp"
 #include "tools/bench/process.hpp"
 #include "tools/bench/sim/contestant.hpp"

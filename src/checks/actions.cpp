@@ -1,0 +1,115 @@
+// An action with `within` must succeed in that time, and so must its effect. servers/action_bounds.hpp times
+// it.
+
+#include <fmt/format.h>
+
+#include <set>
+
+#include "base/shown.hpp"
+#include "checks/bounds.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+#include "scenario/groups.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kLateActions = "late_actions";
+constexpr std::string_view kSlowActions = "slow_actions";
+
+/// Returns the actions with a bound of this severity that some step asks for.
+std::set<std::string> timed_actions_in(const scenario::Scenario& scenario, bool warns) {
+  std::set<std::string> names;
+  for (const scenario::Asks::value_type* action : scenario::told_actions(scenario))
+    if (action->second.within > 0 && action->second.only_warns == warns) names.insert(action->first);
+  return names;
+}
+
+template <bool kWarns>
+bool has_bounds(const scenario::Scenario& scenario) {
+  return !timed_actions_in(scenario, kWarns).empty();
+}
+
+template <bool kWarns>
+class Actions final : public Check {
+ public:
+  explicit Actions(const Context& context) : context_(context) {
+    for (const std::string& name : timed_actions_in(context.scenario, kWarns))
+      bounds_.miss(bound_of_action(name), "no node ran the action " + shown(name));
+  }
+
+  void observe(const history::Record& record) override {
+    using Is = history::BoundAction::Is;
+    const auto* const action = std::get_if<history::BoundAction>(&record);
+    if (action == nullptr) return;
+    const scenario::Ask& ask =
+        scenario::server_of(context_.scenario.programs, action->node).actions.find(action->name)->second;
+    if (ask.only_warns != kWarns) return;
+    const std::string told =
+        fmt::format("node {} ran {} at {}", action->node, shown(action->name), shown_time(action->at));
+    const std::string bound = bound_of_action(action->name);
+    if (action->is == Is::not_judged)
+      bounds_.miss(bound, fmt::format("{}, but {}", told, action->why));
+    else if (action->overlaps &&
+             (action->is != Is::in_time || !context_.scenario.programs.haste.is_in_search))
+      bounds_.miss(bound, told + ", but another action overlapped it");
+    else
+      bounds_.judge(bound);
+    if (action->is != Is::late && action->is != Is::without_effect) return;
+
+    const bool is_late = action->is == Is::late;
+    const std::string mark = (is_late ? "" : "the effect of ") + std::string(action->name);
+    if (marks_.emplace(mark, action->overlaps ? kInitiator : action->node).second)
+      context_.found.add(
+          action->overlaps ? kWarning : kFigure,
+          {.text = fmt::format("{}, {}, and {} within {}: {}", told,
+                               action->overlaps ? "during another action" : "while no fault acted",
+                               is_late ? "did not succeed" : "its effect did not show",
+                               format_duration(ask.within), action->why),
+           .flaw = {action->overlaps ? kLateOverlap : "late-action",
+                    "an action should succeed, and take effect, in the time that \"within\" allows"},
+           .node = action->node,
+           .at = action->at,
+           .scope = {.symptoms = {metrics::Symptom::silence},
+                     .since = action->at,
+                     .until = action->at + ask.within},
+           .request = std::string(action->name),
+           .mark = mark});
+  }
+
+  void finish(metrics::Programs& found) const override { bounds_.report(kFigure, found); }
+
+ private:
+  static constexpr std::string_view kFigure = kWarns ? kSlowActions : kLateActions;
+
+  Context context_;
+  std::set<std::pair<std::string, NodeId>> marks_;
+  JudgedBounds bounds_;
+};
+
+}  // namespace
+
+Kind actions() {
+  return {.name = "actions",
+          .figures =
+              {{.name = kLateActions,
+                .meaning =
+                    "actions that did not succeed or take effect \"within\" their time, once for each node",
+                .plain = "actions finish in time",
+                .gravity = 1,
+                .title = "An action on node {node} is late"}},
+          .applies = has_bounds<false>,
+          .make = make<Actions<false>>,
+          .subject = "the times of actions",
+          .request = "effect"};
+}
+
+Kind warning_actions() {
+  return {.name = "actions that warn",
+          .figures = {wished(kSlowActions, "the same for actions with severity = \"warn\"",
+                             "no action is slow", "An action on node {node} is slow")},
+          .applies = has_bounds<true>,
+          .make = make<Actions<true>>};
+}
+
+}  // namespace hearsay::checks

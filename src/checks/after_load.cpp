@@ -1,0 +1,75 @@
+// Counts what servers send in the first half minute of the quiet time. Many exchange their whole state only
+// that often, so a short load does not show it.
+
+#include "checks/after_load.hpp"
+
+#include <string_view>
+#include <variant>
+
+#include "checks/check.hpp"
+#include "checks/traffic_count.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kPacketsAfterLoad = "packets_after";
+constexpr std::string_view kBytesAfterLoad = "bytes_after";
+
+class TrafficAfterLoad final : public Check {
+ public:
+  explicit TrafficAfterLoad(const Context& context) : history_(context.history), count_(context) {}
+
+  void observe(const history::Record& record) override {
+    if (history::enters(record, history::Phase::wait) && end_ == kNever)
+      end_ = history_.phase().at + kTimeAfterLoad;
+    const bool is_open = end_ != kNever && history_.phase().phase != history::Phase::after;
+    count_.observe(record, is_open ? kEver : kNever, end_);
+    if (!is_open) return;
+    if (const auto* step = std::get_if<history::Step>(&record)) is_whole_ = step->at >= end_;
+  }
+
+  void finish(metrics::Programs& found) const override {
+    if (!is_whole_) return;
+    found.measure(kPacketsAfterLoad).add(count_.total(TrafficCount::kPackets));
+    found.measure(kBytesAfterLoad).add(count_.total(TrafficCount::kBytes));
+    count_.measure_bursts(kPacketsAfterLoad, TrafficCount::kPackets, found);
+    count_.measure_bursts(kBytesAfterLoad, TrafficCount::kBytes, found);
+  }
+
+ private:
+  const history::History& history_;
+  Tick end_ = kNever;
+  bool is_whole_ = false;
+  TrafficCount count_;
+};
+
+Figure figure_after_load(std::string_view name, std::string_view meaning, std::string_view label,
+                         std::string_view counted) {
+  return {.name = name,
+          .meaning = meaning,
+          .plain = label,
+          .total = Figure::Total::mean,
+          .zero = Figure::Zero::never,
+          .label = label,
+          .none = R"(the run ended sooner; set watch = "30s" in [clients])",
+          .is_traffic = true,
+          .counted = counted,
+          .rank = 9};
+}
+
+}  // namespace
+
+Kind after_load() {
+  return {
+      .name = "after_load",
+      .figures = {figure_after_load(kPacketsAfterLoad,
+                                    "the packets that servers send in the first 30 s of the recovery period",
+                                    "packets after load", "packets"),
+                  figure_after_load(kBytesAfterLoad, "the bytes of these packets, without headers",
+                                    "bytes after load", "bytes")},
+      .applies = scenario::never_rests,
+      .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
+      .make = make<TrafficAfterLoad>};
+}
+
+}  // namespace hearsay::checks

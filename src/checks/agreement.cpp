@@ -1,0 +1,221 @@
+// In the end, all nodes that are up and get the same request for `agree` give the same matches.
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+#include "checks/key_story.hpp"
+#include "checks/old_signature.hpp"
+#include "checks/signature.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+/// The nodes that must agree with each other.
+class Circle {
+ public:
+  Circle(const history::History& history, NodeId first) : history_(history), first_(first) {}
+
+  void observe(const history::Record& record) {
+    const auto* round = std::get_if<history::Round>(&record);
+    if (const auto* said = std::get_if<history::Statement>(&record); said != nullptr && has(said->node))
+      matches_[said->node] = said->matches;
+    else if (const auto* change = history::going_down(record))
+      matches_.erase(change->node);
+    else if (history::enters(record, history::Phase::wait) || (round != nullptr && !round->is_settling))
+      matches_.clear();
+    else
+      return;
+    are_alike_ = std::ranges::all_of(
+        matches_, [this](const auto& each) { return each.second == matches_.begin()->second; });
+  }
+
+  bool is_right() const {
+    for (NodeId node = 0; node < history_.nodes(); ++node)
+      if (has(node) && history_.is_up(node) && !matches_.contains(node)) return false;
+    return are_alike_ && !are_all_empty();
+  }
+
+  bool has_answers() const { return !matches_.empty(); }
+  bool are_all_empty() const { return has_answers() && are_alike_ && matches_.begin()->second.empty(); }
+
+  void conclude(metrics::Programs& found) const {
+    if (are_alike_) return;
+    std::map<std::string, std::vector<NodeId>> givers;
+    for (const auto& [node, matches] : matches_)
+      for (const std::string& match : matches) givers[match].push_back(node);
+    std::erase_if(givers, [this](const auto& each) { return each.second.size() == matches_.size(); });
+    std::set<std::string> old_marks;
+    std::map<std::string, Givers>
+        topics;  // by the first word of their matches; a lone word is a value, and no topic
+    for (const auto& [match, nodes] : givers) {
+      old_marks.insert(old_mark_of_line(match));
+      const std::vector<std::string> words = words_of(match);
+      topics[words.size() > 1 ? words.front() : ""][match] = nodes;
+    }
+    for (const auto& [word, topic] : topics) {
+      metrics::Finding finding = difference(topic);
+      finding.counts_as = std::to_string(first_);
+      finding.old_mark = *old_marks.begin();
+      if (const std::optional<NodeId> node = newcomer_that_lacks(topic)) {
+        finding.text = fmt::format("node {} {}, and lacks what is older: {}", *node,
+                                   history_.lives().of(*node).novelty, finding.text);
+        finding.flaw = kNoCatchUp;
+        found.add(kBehind, std::move(finding));
+      } else {
+        found.add(kDisagreements, std::move(finding));
+      }
+    }
+  }
+
+ private:
+  using Givers = std::map<std::string, std::vector<NodeId>>;  // of each match that some node lacks
+
+  bool has(NodeId node) const { return history_.duties(node).agrees_with == first_; }
+
+  /// The masked words of a match. There is at least one.
+  static std::vector<std::string> words_of(const std::string& match) {
+    static const scenario::Pattern word(R"(\S[^ =:]*[ =:]*)");
+    const std::string mask = masked(match);
+    const std::vector<std::string_view> words = word.all_in(mask);
+    return words.empty() ? std::vector<std::string>{""}
+                         : std::vector<std::string>(words.begin(), words.end());
+  }
+
+  /// The words with which all matches begin.
+  static std::string mark_of(const Givers& givers) {
+    std::vector<std::string> common = words_of(givers.begin()->first);
+    for (const auto& [match, nodes] : givers)
+      common.erase(std::ranges::mismatch(common, words_of(match)).in1, common.end());
+    return std::string(trimmed(fmt::format("{}", fmt::join(common, ""))));
+  }
+
+  /// The groups of nodes that give the same of these matches.
+  std::vector<std::vector<NodeId>> sides(const Givers& givers) const {
+    std::map<std::set<std::string>, std::vector<NodeId>> by_answer;
+    for (auto [node, matches] : matches_) {
+      std::erase_if(matches, [&](const std::string& match) { return !givers.contains(match); });
+      by_answer[matches].push_back(node);
+    }
+    std::vector<std::vector<NodeId>> all;
+    all.reserve(by_answer.size());
+    for (const auto& [answer, nodes] : by_answer) all.push_back(nodes);
+    return all;
+  }
+
+  std::vector<NodeId> all_but(const std::vector<NodeId>& nodes) const {
+    std::vector<NodeId> others;
+    for (const auto& [node, matches] : matches_)
+      if (!std::ranges::binary_search(nodes, node)) others.push_back(node);
+    return others;
+  }
+
+  metrics::Finding difference(const Givers& givers) const {
+    constexpr std::size_t kMostShown = 4;
+    std::vector<std::string> parts;
+    NodeId odd = kInitiator;
+
+    for (const auto& [match, nodes] : givers) {
+      if (parts.size() == kMostShown) break;
+      const std::vector<NodeId> others = all_but(nodes);
+      const bool is_rare = nodes.size() <= others.size();
+      const std::vector<NodeId>& few = is_rare ? nodes : others;
+      if (parts.empty()) odd = few.front();
+      parts.push_back(fmt::format("{}{} {}{} {}", is_rare ? "only " : "", nodes_in_words(few),
+                                  is_rare ? "give" : "lack", few.size() == 1 ? "s" : "", shown(match)));
+    }
+    if (givers.size() > parts.size())
+      parts.push_back(fmt::format("they differ in {} more", givers.size() - parts.size()));
+    return {.text = fmt::format("nodes do not agree at the end: {}", fmt::join(parts, "; ")),
+            .flaw = {"disagrees", "all nodes should eventually give the same answer to \"agree\""},
+            .node = odd,
+            .at = history_.phase().at,
+            .scope = {{metrics::Symptom::lack}, sides(givers)},
+            .mark = mark_of(givers)};
+  }
+
+  /// A newcomer, if only newcomers lack anything, and an older member gives each of those matches.
+  std::optional<NodeId> newcomer_that_lacks(const Givers& givers) const {
+    const auto is_new = [this](NodeId node) { return history_.lives().of(node).lacks_past; };
+    for (const auto& [match, nodes] : givers)
+      for (const NodeId node : all_but(nodes)) {
+        const auto is_older = [&](NodeId giver) {
+          return !is_new(giver) || history_.lives().of(giver).started < history_.lives().of(node).started;
+        };
+        if (!is_new(node) || std::ranges::none_of(nodes, is_older)) return {};
+      }
+    return all_but(givers.begin()->second).front();
+  }
+
+  const history::History& history_;
+  NodeId first_;
+  std::map<NodeId, std::set<std::string>> matches_;  // of the last answer in each node's present life
+  bool are_alike_ = true;
+};
+
+class Agreement final : public Check {
+ public:
+  explicit Agreement(const Context& context) : history_(context.history) {
+    for (NodeId node = 0; node < history_.nodes(); ++node)
+      if (history_.duties(node).agrees_with == node) circles_.emplace_back(history_, node);
+  }
+
+  void observe(const history::Record& record) override {
+    for (Circle& circle : circles_) circle.observe(record);
+  }
+
+  /// Nodes are asked only after the faults, or to end an excuse.
+  Tick settles() const override {
+    if (!history_.needs_state()) return 0;
+    return std::ranges::all_of(circles_, &Circle::is_right) ? 0 : kNever;
+  }
+
+  void conclude(metrics::Programs& found) const override {
+    if (std::ranges::none_of(circles_, &Circle::has_answers))
+      found.cannot_judge(kDisagreements, "no node that is up answered \"agree\"");
+    if (std::ranges::any_of(circles_, &Circle::are_all_empty))
+      found.cannot_judge(kDisagreements, "all answers to \"agree\" are empty");
+    for (const Circle& circle : circles_) circle.conclude(found);
+  }
+
+ private:
+  const history::History& history_;
+  std::vector<Circle> circles_;
+};
+
+}  // namespace
+
+Kind agreement() {
+  return {.name = "agreement",
+          .figures = {{.name = kDisagreements,
+                       .meaning =
+                           "1 if nodes that are up give different answers to \"agree\" at the end of the run",
+                       .plain = "all nodes give the same answer",
+                       .may_mend = true,
+                       .title = "Nodes do not agree",
+                       .is_symptom = true,
+                       .state = Figure::State::asked}},
+          .applies =
+              [](const scenario::Scenario& scenario) {
+                return scenario.programs.server && scenario.programs.server->agree;
+              },
+          .needs = "this needs a server with \"agree\" in [nodes]",
+          .make = make<Agreement>,
+          .subject = "agreement",
+          .request = "agree"};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,93 @@
+// A request without an answer may or may not have happened, so it only warns. But a program that accepts no
+// write at all, though no fault hinders it, fails.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "base/shown.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+#include "workload/generator.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+class Answers final : public Check {
+ public:
+  explicit Answers(const Context& context) : context_(context), history_(context.history) {}
+
+  void observe(const history::Record& record) override {
+    const auto* operation = std::get_if<Operation>(&record);
+    if (operation == nullptr) return;
+    const bool has_failed = operation->result == Operation::Result::failed;
+    if (operation->purpose == history::Purpose::last)
+      last_errors_[operation->node] = has_failed ? operation->error : "";
+    if (operation->purpose != history::Purpose::load) return;
+    if (operation->result == Operation::Result::open)
+      open_.emplace(operation->number, *operation);
+    else
+      open_.erase(operation->number);
+    if (has_failed && operation->writes() && refusal_.empty())
+      refusal_ = fmt::format("node {} {}", operation->node, operation->error);
+  }
+
+  void conclude(metrics::Programs& found) const override {
+    const auto is_first = [&] { return found.count_of(kCrashes) == 0; };
+    const bool has_none = history_.holdings().acknowledged() == 0;
+    const std::string_view of_writes =
+        has_none && context_.scenario.faults.empty() && is_first() ? kCrashes : kWarning;
+    add_unanswered(true, of_writes, found);
+    add_unanswered(false, kWarning, found);
+    if (has_none && !refusal_.empty() && is_first())
+      found.add(of_writes, {.text = "no node accepted any write: " + refusal_, .flaw = kWritesRefused});
+    for (const auto& [node, error] : last_errors_)
+      if (!error.empty() && history_.is_up(node) && history_.holdings().holder(node).blind_until == kNever)
+        found.add(kCrashes, {.text = fmt::format("node {} answered the last read, again and again, with {}",
+                                                 node, error),
+                             .flaw = kUnreadable,
+                             .node = node,
+                             .at = history_.phase().at,
+                             .scope = {{metrics::Symptom::silence}},
+                             .counts_as = kUnreadable.kind});
+  }
+
+ private:
+  using Operation = history::Operation;
+
+  void add_unanswered(bool writes, std::string_view figure, metrics::Programs& found) const {
+    const auto is_unanswered = [&](const auto& each) {
+      return each.second.writes() == writes &&
+             history_.phase().at - each.second.invoked >= workload::kClientWaits;
+    };
+    const auto count = static_cast<std::uint64_t>(std::ranges::count_if(open_, is_unanswered));
+    if (count == 0) return;
+    const Operation& first = std::ranges::find_if(open_, is_unanswered)->second;
+    const history::Hint* stray = writes ? history_.hint(first.node, history::Hint::About::answers) : nullptr;
+    const metrics::Flaw& flaw = writes ? kWriteUnanswered : kReadUnanswered;
+    found.add(figure, {.text = fmt::format("{} never got an answer, first one to node {} at {}{}{}",
+                                           shown_count(count, writes ? "write" : "read"), first.node,
+                                           shown_time(first.invoked), stray == nullptr ? "" : stray->text,
+                                           history_.logged(first.node, first.invoked, first.invoked)),
+                       .flaw = stray == nullptr ? flaw : stray->flaw,
+                       .node = first.node,
+                       .at = first.invoked});
+  }
+
+  Context context_;
+  const history::History& history_;
+  std::map<std::uint64_t, Operation> open_;    // by number
+  std::string refusal_;                        // the first answer that refused a write
+  std::map<NodeId, std::string> last_errors_;  // of the latest last read of each node
+};
+
+}  // namespace
+
+Kind answers() { return {.name = "answers", .make = make<Answers>}; }
+
+}  // namespace hearsay::checks

@@ -1,0 +1,164 @@
+// A program must keep its own assertions. It writes them as lines of JSON, as the libraries of Antithesis do.
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <filesystem>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "base/json_text.hpp"
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+#include "checks/old_signature.hpp"
+#include "checks/signature.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::size_t kMostDepthOfAssertion = 100;
+
+/// Returns the details of an assertion, and leaves null in their place. They need not be JSON: Python writes
+/// NaN, and C++ writes inf.
+std::string cut_details(std::string& line) {
+  static const scenario::Pattern key(R"(("details"\s*:\s*))");
+  const auto found = key.groups_in(line);
+  if (found.empty()) return "";
+  const auto begin = static_cast<std::size_t>(found.front()[0].end() - std::string_view(line).begin());
+  std::string details = line.substr(begin, extent_of_json(std::string_view(line).substr(begin)).size);
+  line.replace(begin, details.size(), "null");
+  const auto parsed = nlohmann::json::parse(
+      extent_of_json(details).depth > kMostDepthOfAssertion ? "" : details, nullptr, false);
+  return parsed.is_discarded() ? details : parsed.empty() ? "" : parsed.dump();
+}
+
+/// A program may report only the assertions that fail. After its fix, it then writes none.
+bool guards_an_assertion(const scenario::Scenario& scenario) {
+  const scenario::Expectation* const own = scenario::expectation_on(kViolations, scenario);
+  return scenario::is_regression_test(scenario) && own != nullptr &&
+         own->source == scenario::Expectation::Source::written;
+}
+
+class Assertions final : public Check {
+ public:
+  explicit Assertions(const Context& context)
+      : history_(context.history),
+        found_(context.found),
+        may_have_none_(guards_an_assertion(context.scenario)) {}
+
+  void observe(const history::Record& record) override {
+    const auto* line = std::get_if<history::Assertion>(&record);
+    if (line == nullptr || trimmed(line->line).empty()) return;
+    std::string text(line->line);
+    const std::string details = cut_details(text);
+    const Json all = extent_of_json(text).depth > kMostDepthOfAssertion
+                         ? Json()
+                         : Json::parse(printable(text, "\t\r"), nullptr, false);
+
+    if (all.is_object() && !all.contains("antithesis_assert"))
+      return;  // the libraries also tell other things
+    try {
+      take(all.at("antithesis_assert"), details, *line);
+    } catch (const Json::exception&) {
+      doubt(*line, "that is none: " + shown(line->line));
+    }
+  }
+
+  void finish(metrics::Programs& found) const override {
+    if (!has_any_ && !may_have_none_) found.cannot_judge(kViolations, "no node wrote an assertion");
+    found.sometimes = sometimes_;
+  }
+
+ private:
+  using Json = nlohmann::json;
+
+  /// A line without a hit only declares its assertion.
+  void take(const Json& assertion, const std::string& details, const history::Assertion& line) {
+    constexpr std::size_t kMost = 10'000;
+    constexpr std::size_t kKeptOfMessage = 400;
+    const std::string whole = assertion.at("message").get<std::string>();
+    const std::string message = whole.substr(0, kKeptOfMessage);
+    const std::string type = lower_case(assertion.value("assert_type", "always"));
+    const bool is_hit = assertion.value("hit", true);
+    const bool is_place = type == "reachability";
+    has_any_ = true;
+    if (!is_place && type != "always" && type != "sometimes")
+      return doubt(line, "of the unknown type " + shown(type));
+    const bool holds = is_hit && (is_place || assertion.at("condition").get<bool>());
+    if (type == "sometimes" || (is_place && assertion.value("must_hit", false))) {
+      if (sometimes_.size() == kMost && !sometimes_.contains(message))
+        return doubt(line, "beyond the limit of 10,000 different ones");
+      sometimes_[message] |= holds;
+    } else if (is_hit && holds == is_place && messages_.size() < kMost &&
+               messages_.insert(unmasked(whole)).second) {
+      metrics::Finding finding = finding_of(assertion, details, message, is_place, line);
+      finding.old_signatures = {signature_of({.flaw = finding.flaw, .mark = masked(message)})};
+      finding.mark = unmasked(whole);
+      found_.add(kViolations, std::move(finding));
+    }
+  }
+
+  metrics::Finding finding_of(const Json& assertion, const std::string& details, const std::string& message,
+                              bool is_place, const history::Assertion& line) const {
+    const auto field = [](const Json& object, const char* key) {
+      const auto found = object.is_object() ? object.find(key) : object.end();
+      return found == object.end() ? Json() : *found;
+    };
+    std::string text = fmt::format(
+        "node {} {} {} {}", line.node, is_place ? "reached code marked unreachable" : "broke the assertion",
+        shown(message), history_.has_begun() ? "at " + shown_time(line.at) : "while it started");
+    const Json place = field(assertion, "location");
+    if (const Json file = field(place, "file"); file.is_string()) {
+      const Json number = field(place, "begin_line");
+      text += ", in " + shown(std::filesystem::path(file.get<std::string>()).filename().string() +
+                              (number.is_number() ? ":" + number.dump() : ""));
+    }
+    if (!details.empty()) text += ", with " + shown(details);
+    return {.text = text,
+            .flaw = {"assertion", "a program should keep its own assertions"},
+            .node = line.node,
+            .at = history_.has_begun() ? line.at : 0,
+            .old_mark = old_mark_of_line(message)};
+  }
+
+  void doubt(const history::Assertion& line, const std::string& why) {
+    if (std::exchange(has_doubt_, true)) return;
+    const std::string text = fmt::format("node {} wrote an assertion {}", line.node, why);
+    found_.cannot_judge(kViolations, text);
+    found_.add(kWarning, {.text = "not checked: " + text, .flaw = kUnreadAssertion, .node = line.node});
+  }
+
+  const history::History& history_;
+  metrics::Programs& found_;
+  bool may_have_none_;
+  std::set<std::string> messages_;  // of those that are broken
+  std::map<std::string, bool> sometimes_;
+  bool has_any_ = false;
+  bool has_doubt_ = false;
+};
+
+}  // namespace
+
+Kind assertions() {
+  return {
+      .name = "assertions",
+      .figures = {{.name = kViolations,
+                   .meaning =
+                       "failed assertions of the program, including \"unreachable\" ones that were reached",
+                   .plain = "no assertion fails",
+                   .gravity = 10,
+                   .title = "Node {node} fails an assertion",
+                   .is_optional = true}},
+      .applies = [](const scenario::Scenario&) { return true; },
+      .make = make<Assertions>,
+      .subject = "assertions"};
+}
+
+}  // namespace hearsay::checks

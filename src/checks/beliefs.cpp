@@ -1,0 +1,279 @@
+#include "checks/beliefs.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "history/views.hpp"
+
+namespace hearsay::checks {
+
+// ---- The truth changes.
+
+void Beliefs::restarted(NodeId node, Tick now) {
+  Node& own = nodes_[node];
+  if (own.is_absent) {
+    own = {.is_paused = own.is_paused, .joined = now, .is_new = true};
+    return end_merge(now);
+  }
+  own.left = kNever;
+  if (std::exchange(own.is_awaited, false))
+    break_off(node, own.killed, now, waits_.detections, waits_.detection);
+  own.runs = true;
+  for (NodeId other = 0; other < count(); ++other) {
+    pair(other, node).returns.clear();
+    pair(other, node).was_early = false;
+  }
+  healed(fmt::format("node {} restarted", node), now);
+}
+
+void Beliefs::ready(NodeId node, Tick now) {
+  nodes_[node].is_ready = true;
+  if (has_begun_) nodes_[node].back = now;
+  has_changed_ = true;
+}
+
+void Beliefs::leaves(NodeId node, Tick now) {
+  nodes_[node].left = now;
+  nodes_[node].last_to_see = kInitiator;
+  has_changed_ = true;
+}
+
+void Beliefs::went_down(NodeId node, Tick now) {
+  const Node before = nodes_[node];
+  if (!has_begun_) {  // it starts anew
+    nodes_[node] = {};
+    for (NodeId about = 0; about < count(); ++about) pair(node, about) = {};
+    return;
+  }
+  if (before.is_new) break_off(node, before.joined, now, waits_.joins, waits_.join);
+  nodes_[node] = {.runs = false,
+                  .is_paused = before.is_paused,
+                  .killed = now,
+                  .is_awaited = true,
+                  .last_to_see = before.is_leaving() ? before.last_to_see : kInitiator,
+                  .left = std::min(before.left, now)};
+  for (NodeId about = 0; about < count(); ++about) {
+    could_return_ |= !are_partial_ && !pair(about, node).is_alive && pair(about, node).declared != kNever;
+    pair(node, about).is_alive = false;
+    pair(node, about).declared = kNever;
+    pair(node, about).is_known = !sees_only_news_;
+  }
+  has_changed_ = true;
+}
+
+void Beliefs::set_paused(NodeId node, bool is_paused, Tick now) {
+  if (std::exchange(nodes_[node].is_paused, is_paused) == is_paused) return;
+  if (is_paused) {
+    nodes_[node].paused = now;
+    nodes_[node].is_unnoticed = true;
+    if (is_dead_to_all(node)) end_unnoticed_pause(node, now);
+    ++hindrances_;
+    return end_merge(now);
+  }
+  --hindrances_;
+  end_unnoticed_pause(node, now);
+  nodes_[node].back = now;
+  healed(fmt::format("the pause of node {} ended", node), now);
+}
+
+void Beliefs::end_unnoticed_pause(NodeId node, Tick now) {
+  if (!std::exchange(nodes_[node].is_unnoticed, false) || are_partial_) return;
+  const Duration time = now - nodes_[node].paused;
+  unnoticed_pauses_.add(time);
+  unnoticed_long_pauses_.add(nodes_[node].is_paused || time >= kGrace ? time : 0);
+}
+
+/// Only the nodes that could notice a pause count.
+bool Beliefs::is_dead_to_all(NodeId about) const {
+  for (NodeId node = 0; node < count(); ++node)
+    if (nodes_[node].watches() && !is_silent_[node] &&
+        (pair(node, about).is_alive || !pair(node, about).is_known))
+      return false;
+  return true;
+}
+
+void Beliefs::set_cut(NodeId one, NodeId other, bool is_cut, Tick now) {
+  if (pair(one, other).is_cut == is_cut) return;
+  pair(one, other).is_cut = pair(other, one).is_cut = is_cut;
+  if (is_cut) {
+    ++hindrances_;
+    return end_merge(now);
+  }
+  --hindrances_;
+  pair(one, other).healed = pair(other, one).healed = now;
+  healed("the partition healed", now);
+}
+
+/// Nodes cannot all see each other while some are still cut off or paused.
+void Beliefs::healed(const std::string& cause, Tick now) {
+  end_merge(now);
+  if (hindrances_ == 0) merge_ = {.from = now, .cause = cause};
+}
+
+void Beliefs::end_merge(Tick now) {
+  has_changed_ = true;
+  std::optional<Case> merge = std::exchange(merge_, std::nullopt);
+  if (!merge || merge->from == now || (merge->until != kNever && has_unknown_belief())) return;
+  const bool is_broken_off = merge->until == kNever;
+  merge->until = std::min(merge->until, now);
+  add(*std::move(merge), is_broken_off, waits_.merges, waits_.merge);
+}
+
+void Beliefs::add(Case wait, bool is_broken_off, metrics::Tally& times, std::optional<Case>& longest) {
+  const Duration time = wait.time();
+  if (is_broken_off) wait.node = kInitiator;
+  if (!longest || time > std::max(times.greatest, times.greatest_censored)) longest = std::move(wait);
+  is_broken_off ? times.censor(time) : times.add(time);
+}
+
+// ---- Beliefs change.
+
+bool Beliefs::is_excused(NodeId node, NodeId about, Tick now) const {
+  const Pair& between = pair(node, about);
+  return !nodes_[node].watches() || !nodes_[about].watches() || between.is_cut ||
+         now < std::max({nodes_[node].back, nodes_[about].back, between.healed}) + kGrace;
+}
+
+void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
+  Pair& between = pair(node, about);
+  const bool was_known = std::exchange(between.is_known, true);
+  if (node == about || (std::exchange(between.is_alive, is_alive) == is_alive && was_known)) return;
+  has_changed_ = true;
+  const bool lacked_new_life = std::exchange(between.lacks_new_life, false);
+  if (!has_begun_ || (are_partial_ && !is_alive && nodes_[about].runs)) return;
+  if (is_alive) {
+    // A peer that had marked a live node as dead may learn only just after its death that it was alive.
+    constexpr Duration kToSpread = 2 * kSecond;
+    const bool is_late_news = lacked_new_life || now - poll_period_ - kToSpread <= nodes_[about].killed;
+    if (const bool is_early = between.declared < nodes_[about].left;
+        !are_partial_ && !nodes_[about].runs && between.declared != kNever && !(is_early && is_late_news)) {
+      between.returns.push_back(now);
+      between.was_early |= is_early;
+      has_early_return_ |= is_early;
+      ++returns_;
+    }
+    if (nodes_[about].is_new) nodes_[about].last_to_see = node;
+    if (merge_ && !was_known && nodes_[about].runs) merge_->until = kNever;  // it lasted until now
+    if (merge_ && merge_->until == kNever) merge_->node = node, merge_->about = about;
+    return;
+  }
+  between.declared = now;
+  could_return_ |= !are_partial_ && !nodes_[about].runs;
+  ++deaths_;
+  end_unnoticed_pause(about, now);
+  nodes_[about].last_to_see = node;
+  if (is_excused(node, about, now)) return;
+  if (++false_deaths_ == 1) first_false_death_ = {node, about, now};
+  if (const Tick step = std::max(nodes_[node].stepped, nodes_[about].stepped);
+      now < step + kAfterStep && !death_after_step_)
+    death_after_step_ = {node, about, step, now};
+}
+
+void Beliefs::lacks_new_life(NodeId node, NodeId about, Tick now) {
+  Pair& between = pair(node, about);
+  between.is_alive = false;
+  between.is_known = between.lacks_new_life = has_changed_ = true;
+  if (has_begun_ && !are_partial_) between.declared = now;
+}
+
+void Beliefs::believes_itself(NodeId node, bool is_alive, Tick now) {
+  nodes_[node].evicted = is_alive ? kNever : has_begun_ ? now : 0;
+  has_changed_ = true;
+}
+
+/// After a fault, nodes get the whole quiet time. After an exit, they must have had half of it.
+bool Beliefs::has_just_ended(NodeId node, Tick end, Tick calm_since) const {
+  const auto ended = ended_.find(node);
+  return ended != ended_.end() && ended->second > calm_since &&
+         end - ended->second < std::max(kGrace, (end - calm_since) / 2);
+}
+
+bool Beliefs::is_wrong(NodeId node, NodeId about) const {
+  if (node == about || is_silent_[node] || nodes_[about].is_absent || nodes_[about].is_leaving())
+    return false;
+  if (are_partial_ && nodes_[about].runs) return is_apart_[about] && !is_apart_[node];
+  return pair(node, about).is_known && pair(node, about).is_alive != nodes_[about].runs;
+}
+
+std::vector<NodeId> Beliefs::wrong_about(NodeId about) const {
+  std::vector<NodeId> nodes;
+  for (NodeId node = 0; node < count(); ++node)
+    if (nodes_[node].watches() && is_wrong(node, about)) nodes.push_back(node);
+  return nodes;
+}
+
+/// Call this when all nodes that are awake are right about a node. Ends the wait, and returns true, unless a
+/// paused node is still wrong. Its pause then does not count, but the time that it needs afterwards does.
+bool Beliefs::end_wait(NodeId about, Tick from, Tick now, metrics::Tally& times,
+                       std::optional<Case>& longest) {
+  std::optional<Case>& of_awake = nodes_[about].of_awake;
+  Case wait = {nodes_[about].last_to_see, about, from, now};
+  if (of_awake && wait.node != kInitiator && wait.node != of_awake->node) {
+    const Node& last = nodes_[wait.node];
+    wait.paused = std::clamp<Duration>(last.back - std::max(last.paused, from), 0, now - from);
+  }
+  if (!of_awake || (wait.node != of_awake->node && wait.time() > of_awake->time())) of_awake = wait;
+  for (NodeId node = 0; node < count(); ++node)
+    if (nodes_[node].is_ready && nodes_[node].is_paused && is_wrong(node, about)) return false;
+  add(*std::exchange(of_awake, std::nullopt), false, times, longest);
+  return true;
+}
+
+/// Ends a wait, since the node that it is about has changed again.
+void Beliefs::break_off(NodeId about, Tick from, Tick now, metrics::Tally& times,
+                        std::optional<Case>& longest) {
+  const std::optional<Case> of_awake = std::exchange(nodes_[about].of_awake, std::nullopt);
+  const bool has_ended = of_awake && wrong_about(about).empty();
+  add(has_ended ? *of_awake : Case{kInitiator, about, from, now}, !has_ended, times, longest);
+}
+
+bool Beliefs::has_unknown_belief() const {
+  for (NodeId node = 0; node < count() && !are_partial_; ++node)
+    for (NodeId about = 0; about < count(); ++about)
+      if (node != about && nodes_[node].watches() && !is_silent_[node] && nodes_[about].watches() &&
+          !pair(node, about).is_known)
+        return true;
+  return false;
+}
+
+void Beliefs::find_parts() {
+  std::vector<bool> runs(count());
+  for (NodeId node = 0; node < count(); ++node) runs[node] = nodes_[node].runs;
+  is_apart_ = history::apart_from_most(
+      runs, [this](NodeId node, NodeId about) { return pair(node, about).is_alive; });
+}
+
+void Beliefs::look(Tick now) {
+  if (!std::exchange(has_changed_, false)) return;
+  if (are_partial_) find_parts();
+  const bool is_watched = std::ranges::any_of(nodes_, &Node::watches);
+  bool all_see_all = true;
+  bool all_are_right = true;
+  for (NodeId about = 0; about < count(); ++about) {
+    Node& own = nodes_[about];
+    const bool is_right = wrong_about(about).empty() && (!own.runs || own.watches());
+    all_are_right &= is_right && !has_evicted_itself(about);
+    if (own.runs) all_see_all &= is_right;
+    if (is_right && own.is_awaited)
+      own.is_awaited = is_watched && !end_wait(about, own.killed, now, waits_.detections, waits_.detection);
+    if (is_right && own.is_new) own.is_new = !end_wait(about, own.joined, now, waits_.joins, waits_.join);
+  }
+  right_since_ = all_are_right ? std::min(right_since_, now) : kNever;
+  if (!merge_) return;
+  if (all_see_all)
+    merge_->until = std::min(merge_->until, now);
+  else if (now < merge_->from + kGrace)
+    merge_->until = kNever;  // an old suspicion has come true
+}
+
+Tick Beliefs::settles() const {
+  if (right_since_ == kNever) return kNever;
+  const Tick merged = merge_ ? merge_->from + kGrace : 0;
+  if (std::ranges::all_of(nodes_, [](const Node& each) { return each.runs || each.is_absent; }))
+    return merged;
+  return std::max(merged, right_since_ + (returns_ > 0 ? 3 : 1) * kGrace);
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,62 @@
+#pragma once
+
+// Says from a history what was seen of a version that was acknowledged, and that nodes lack. It names a cause
+// only if the run shows it. It uses the hints of messages only if they agree with all reads.
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "checks/check.hpp"
+#include "metrics/outcome.hpp"
+
+namespace hearsay::checks {
+
+class Blame {
+ public:
+  /// The history must be complete.
+  explicit Blame(const Context& context);
+
+  /// For a version that no node holds in the end.
+  metrics::Finding why_gone(Slot slot) const;
+
+  /// For a version that these nodes lack, though others hold it.
+  metrics::Finding why_missing(Slot slot, const std::vector<NodeId>& lacking) const;
+
+ private:
+  /// What was seen, as a clause. The log of `witness` from `from` to `to` may say more.
+  struct Seen {
+    std::string text;
+    metrics::Flaw flaw;
+    NodeId witness;
+    Tick from;
+    Tick to;
+    std::set<Fate> blamed = {};
+  };
+
+  NodeId first_to_lack(Slot slot, const std::vector<NodeId>& lacking) const;
+  bool forgets_all() const;
+  Seen what_was_seen(Slot slot, NodeId node) const;
+  Seen forgotten(Slot slot, NodeId node) const;
+  Seen told_in_vain(Slot slot, NodeId node) const;
+  Seen never_told(Slot slot, NodeId node) const;
+  Seen unexplained(Slot slot, NodeId node) const;
+  bool has_spread(Slot slot) const;
+  bool may_be_owned(Slot slot) const;
+  std::string losses_of(Slot slot, NodeId node, std::set<Fate>& blamed) const;
+  std::string name_of(Slot slot) const;
+  metrics::Finding finding(const std::string& text, const Seen& seen, Slot slot, NodeId node) const;
+
+  const history::History& history_;
+  const history::Holdings& holdings_;
+  const history::Outages& outages_;
+  bool hints_fit_;
+  bool forgets_all_;
+  bool expires_;
+  bool can_have_owners_;
+};
+
+/// Tells when a node showed a version, and which fault had hit that node. With kNever, it never did.
+std::string arrival_in_words(const history::History& history, Slot slot, NodeId node, Tick at);
+
+}  // namespace hearsay::checks

@@ -1,0 +1,32 @@
+#pragma once
+
+// Keeps account of the bounds that a run has judged. A figure may cover several actions or invariants, and
+// must not speak for one that nobody looked at.
+
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "checks/check.hpp"
+
+namespace hearsay::checks {
+
+/// Return the names under which measure::Programs::bounds has them.
+std::string bound_of_action(std::string_view name);
+std::string bound_of_invariant(std::string_view name);
+
+class JudgedBounds {
+ public:
+  void judge(const std::string& bound) { why_not_[bound].clear(); }
+
+  /// The last reason stays, unless the bound is judged at some other time.
+  void miss(const std::string& bound, const std::string& why);
+
+  /// The figure is not judged if none of its bounds was.
+  void report(std::string_view figure, metrics::Programs& found) const;
+
+ private:
+  std::map<std::string, std::string> why_not_;
+};
+
+}  // namespace hearsay::checks

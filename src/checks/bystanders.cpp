@@ -1,0 +1,90 @@
+// While one node reaches only a part of the cluster, the healthy nodes must not declare each other dead.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+#include <variant>
+
+#include "base/shown.hpp"
+#include "checks/check.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kBystanders = "bystanders";
+
+class Bystanders final : public Check {
+ public:
+  explicit Bystanders(const Context& context) : history_(context.history) {
+    for (NodeId node = 0; node < history_.nodes(); ++node) troubled_.insert(node);
+  }
+
+  void observe(const history::Record& record) override {
+    if (const auto* link = std::get_if<history::LinkChange>(&record)) {
+      std::erase_if(troubled_, [&](NodeId node) { return node != link->one && node != link->other; });
+      cut_ = link->is_cut ? cut_ + 1 : cut_ - 1;
+    }
+    const bool is_half_cut = cut_ > 0 && cut_ + 1 < history_.nodes() && !troubled_.empty();
+    was_half_cut_ |= is_half_cut && std::holds_alternative<history::Step>(record);
+    const auto* belief = std::get_if<history::Belief>(&record);
+    if (belief == nullptr || belief->is_alive || !is_half_cut || !history_.is_up(belief->about)) return;
+    const auto cause = std::ranges::find_if(
+        troubled_, [&](NodeId node) { return node != belief->node && node != belief->about; });
+    if (cause == troubled_.end()) return;
+    if (deaths_++ == 0) first_ = {*belief, *cause};
+  }
+
+  void finish(metrics::Programs& found) const override {
+    if (!first_ && !was_half_cut_)
+      found.cannot_judge(kBystanders, "no node reached only a part of the cluster");
+    if (!first_) return;
+    const auto& [death, cause] = *first_;
+    found.add(
+        kBystanders,
+        {.text = fmt::format("while node {} reached only a part of the cluster, healthy nodes declared each "
+                             "other dead {}: first node {} declared node {} dead at {}",
+                             cause, deaths_ == 1 ? "once" : shown_count(deaths_, "time"), death.node,
+                             death.about, shown_time(death.at)),
+         .flaw = {"harms-bystanders",
+                  "a node should not declare a peer dead that it can reach, only because a third one cannot"},
+         .node = death.about,
+         .at = death.at});
+  }
+
+ private:
+  const history::History& history_;
+  std::set<NodeId> troubled_;  // the nodes that are an end of every link that was ever cut
+  NodeId cut_ = 0;             // links
+  bool was_half_cut_ = false;
+  std::uint64_t deaths_ = 0;
+  std::optional<std::pair<history::Belief, NodeId>> first_;
+};
+
+/// Another fault might be the reason.
+bool has_only_partitions(const scenario::Scenario& scenario) {
+  return scenario::has_members(scenario) && !scenario::has_partial_views(scenario) &&
+         !scenario.faults.empty() && std::ranges::all_of(scenario.faults, [](const scenario::Fault& fault) {
+           return fault.effect == scenario::Effect::separates && !fault.spares_a_protocol() &&
+                  fault.port == 0 && fault.opened_by.kind == scenario::Selector::Kind::all;
+         });
+}
+
+}  // namespace
+
+Kind bystanders() {
+  Figure figure = wished(
+      kBystanders,
+      "1 if healthy nodes declare each other dead while another one reaches only a part of the cluster",
+      "no healthy node is marked dead", "Node {node} is healthy, and is declared dead");
+  figure.story = Figure::Story::members;
+  return {.name = "bystanders",
+          .figures = {figure},
+          .applies = has_only_partitions,
+          .needs = "this needs a server with \"members\", and partitions as its only faults",
+          .make = make<Bystanders>};
+}
+
+}  // namespace hearsay::checks

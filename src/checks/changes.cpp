@@ -1,0 +1,100 @@
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+#include <variant>
+
+#include "base/shown.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kOverdue = "overdue";
+
+class Changes final : public Check {
+ public:
+  explicit Changes(const Context& context) : context_(context) {}
+
+  void observe(const history::Record& record) override {
+    const auto* change = std::get_if<history::NodeChange>(&record);
+    if (change != nullptr && change->what == history::NodeChange::What::leaves)
+      asked_[change->node] = change->at;
+    has_lost_power_ |=
+        change != nullptr && change->way == history::NodeChange::Way::power_off && change->comes_back;
+    if (change == nullptr || !change->is_overdue) return;
+    const Tick asked = asked_.at(change->node);
+    context_.found.add(
+        kOverdue,
+        {.text = fmt::format("node {} was asked to leave at {}, and still ran {} later, so it was killed{}",
+                             change->node, shown_time(asked), shown_time(change->at - asked),
+                             context_.history.logged(change->node, asked, change->at)),
+         .flaw = {"overdue", "a node should exit when it is asked to leave"},
+         .node = change->node,
+         .at = asked});
+  }
+
+  void finish(metrics::Programs& found) const override {
+    if (asked_.empty()) found.cannot_judge(kOverdue, "no node was asked to leave");
+    using Cause = history::Excuse::Cause;
+    const history::History& history = context_.history;
+    if (!history.excuses().has(Cause::damage))
+      found.inapplicable.emplace(kDamaged, "no damaged datagram arrived");
+    if (!history.excuses().has(Cause::outsider) && !history.excuses().has(Cause::failed_join))
+      found.inapplicable.emplace(kOutsiders, "no node had to rejoin");
+    if (!has_lost_power_) found.inapplicable.emplace(kUnsynced, "no node came back from a loss of power");
+    bool has_newcomer = false;
+    for (NodeId node = 0; node < history.nodes(); ++node)
+      has_newcomer |= history.lives().of(node).entered != kNever;
+    const std::optional<scenario::Server>& server = context_.scenario.programs.server;
+    if (!has_newcomer)
+      found.inapplicable.emplace(kBehind, "no node entered the cluster as a new member");
+    else if (history.holdings().acknowledged() == 0 && !(server && server->agree))
+      found.inapplicable.emplace(kBehind, "the cluster had no data");
+  }
+
+ private:
+  Context context_;
+  std::map<NodeId, Tick> asked_;
+  bool has_lost_power_ = false;
+};
+
+/// A plain kill changes nothing that this check knows.
+bool changes_cluster(const scenario::Scenario& scenario) {
+  return !scenario.programs.durable || std::ranges::any_of(scenario.faults, [](const scenario::Fault& fault) {
+    return fault.changes_cluster || fault.effect == scenario::Effect::damages;
+  });
+}
+
+}  // namespace
+
+Kind changes() {
+  static constexpr std::string_view kNoChange = "it does not apply to the faults of this scenario";
+  const auto mends = [](Figure figure) {
+    figure.may_mend = true;
+    figure.none = kNoChange;
+    return figure;
+  };
+  return {
+      .name = "changes",
+      .figures = {wished(kOverdue, "nodes that were asked to leave, and still ran after the grace period",
+                         "nodes shut down in time", "Node {node} does not leave", kNoChange),
+                  mends(wished(kBehind,
+                               "new or wiped nodes that never exchange the writes from before they joined",
+                               "new nodes get older writes", "Node {node} lacks older writes")),
+                  mends(wished(kOutsiders,
+                               "failures because a node does not rejoin after it gets a new address or an "
+                               "empty data directory",
+                               "moved or wiped nodes rejoin", "A node does not rejoin")),
+                  mends(wished(kUnsynced, "lost writes and failed starts that only a power loss causes",
+                               "data survives a power loss", "A power loss destroys needed data")),
+                  mends(wished(kDamaged, "failures after a node received a corrupt datagram",
+                               "corrupt packets do no harm", "A node accepts a corrupt datagram"))},
+      .applies = changes_cluster,
+      .make = make<Changes>};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,100 @@
+#pragma once
+
+// A check observes the history of a run, and says what the program did wrong. It knows no process, and
+// excuses nothing.
+
+#include <memory>
+#include <string_view>
+#include <vector>
+
+#include "base/parameter.hpp"
+#include "history/history.hpp"
+#include "scenario/figure.hpp"
+
+namespace hearsay::checks {
+
+using scenario::Figure;
+
+class Check : public history::Observer {
+ public:
+  void observe(const history::Record& /*record*/) override {}
+
+  /// From when on the run may end, unless something changes. kNever: something is not right now. The run
+  /// goes on until the check has been content for a stretch of time.
+  virtual Tick settles() const { return 0; }
+
+  /// Whether it waits for a bound to pass. Neither a round nor the run then ends before its quiet time is
+  /// over.
+  virtual bool is_timing() const { return false; }
+
+  /// Adds what is wrong in the end, and the figures that only measure. A run that was broken off does not
+  /// call it. `found` has the findings of the checks before it in the table.
+  virtual void conclude(metrics::Programs& /*found*/) const {}
+
+  /// After the end: until when it wants to see the cluster without writes.
+  virtual Tick watches_until() const { return 0; }
+
+  /// After the end: whether it needs to know what the cluster does without faults, or to watch it longer. If
+  /// it is still in doubt when the run is over, it has judged nothing.
+  virtual bool is_in_doubt() const { return false; }
+
+  /// Adds what it has learned after the end. Every run calls it last.
+  virtual void finish(metrics::Programs& /*found*/) const {}
+};
+
+/// What a check is made from. All outlive it. The history has taken a record in before the check hears it.
+struct Context {
+  const scenario::Scenario& scenario;
+  const history::History& history;
+
+  /// Takes at once what is wrong whenever it happens. A figure without findings has held, unless the check
+  /// calls `cannot_judge`.
+  metrics::Programs& found;
+};
+
+struct Kind {
+  std::string_view name;
+  std::vector<Figure> figures = {};
+  std::vector<Parameter> keys = {};  ///< of [nodes]; `scenario.programs.checks` has their values
+
+  /// Whether it judges the programs of a scenario. Null: it does if their workload names it.
+  bool (*applies)(const scenario::Scenario& scenario) = nullptr;
+
+  /// The error for an expectation on one of its figures where it does not apply. Empty: such an expectation
+  /// is only inconclusive.
+  std::string_view needs = {};
+
+  std::unique_ptr<Check> (*make)(const Context& context) = nullptr;
+
+  /// What it looks for, in the list of what `try` has checked: "lost versions". Empty: it is not listed.
+  std::string_view subject = {};
+
+  /// The request in [nodes] whose answers it judges. It judges nothing while the jq filter of that request
+  /// fails.
+  std::string_view request = {};
+};
+
+/// A figure that counts findings which only warn.
+inline Figure wished(std::string_view name, std::string_view meaning, std::string_view plain,
+                     std::string_view title, std::string_view none = {}) {
+  return {.name = name,
+          .meaning = meaning,
+          .plain = plain,
+          .zero = Figure::Zero::wished,
+          .title = title,
+          .none = none};
+}
+
+/// The same figure, whose findings are about what nodes send or use over time.
+inline Figure of_usage(Figure figure) {
+  figure.story = Figure::Story::usage;
+  return figure;
+}
+
+/// For Kind::make.
+template <typename Made>
+std::unique_ptr<Check> make(const Context& context) {
+  return std::make_unique<Made>(context);
+}
+
+}  // namespace hearsay::checks

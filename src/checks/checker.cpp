@@ -1,0 +1,22 @@
+// A command of the user judges the history. harness/checker.cpp runs it, and adds its finding.
+
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::checks {
+
+Kind checker() {
+  return {.name = "checker",
+          .figures = {{.name = kObjections,
+                       .meaning = "1 if the command \"check\" rejects the history of the run",
+                       .plain = "the checker accepts the history",
+                       .title = "The checker fails"}},
+          .keys = {{"check", ParameterType::command, "none",
+                    "a command that reads the history of a run, and exits with 1 if that is wrong"}},
+          .applies = [](const scenario::Scenario& scenario) { return scenario.programs.checks.has("check"); },
+          .needs = "there is no checker; this needs \"check\" in [nodes]",
+          .make = [](const Context&) { return std::make_unique<Check>(); },
+          .subject = "your checker"};
+}
+
+}  // namespace hearsay::checks

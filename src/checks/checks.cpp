@@ -1,0 +1,243 @@
+#include "checks/checks.hpp"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <set>
+
+#include "base/shown.hpp"
+#include "checks/excusing.hpp"
+#include "checks/flaws.hpp"
+#include "checks/flood.hpp"
+#include "checks/same_failure.hpp"
+#include "checks/signature.hpp"
+
+namespace hearsay::checks {
+
+Checks::Checks(const scenario::Scenario& scenario, history::History& history, metrics::Programs& found)
+    : scenario_(scenario), history_(history), found_(found) {
+  found_.figures.resize(1);
+  for (const Kind& kind : kinds())
+    if (applies(kind, scenario)) {
+      all_.push_back({&kind, kind.make({scenario, history, found})});
+      history.tell(*all_.back().check);
+    }
+}
+
+Tick Checks::settles() const {
+  Tick latest = 0;
+  for (auto entry = all_.begin(); entry != all_.end() && latest != kNever; ++entry)
+    latest = std::max(latest, entry->check->settles());
+  return latest;
+}
+
+bool Checks::are_timing() const {
+  return std::ranges::any_of(all_, [](const Entry& entry) { return entry.check->is_timing(); });
+}
+
+void Checks::look(Tick now) {
+  for (Entry& entry : all_)
+    if (entry.check->settles() != kNever) {
+      entry.content_since = std::min(entry.content_since, now);
+    } else if (entry.content_since != kNever) {
+      entry.was_content_for = now - std::exchange(entry.content_since, kNever);
+      entry.relapsed_at = now;
+      ++relapses_;
+    }
+}
+
+bool Checks::has_fresh_complaint(Tick now, Duration stretch) const {
+  return std::ranges::any_of(all_, [&](const Entry& entry) {
+    return entry.content_since == kNever && entry.was_content_for >= stretch &&
+           entry.relapsed_at > now - stretch;
+  });
+}
+
+void Checks::forget_stretches() {
+  for (Entry& entry : all_) entry.content_since = kNever;
+}
+
+Tick Checks::right_since() const {
+  return std::ranges::max_element(all_, {}, &Entry::content_since)->content_since;
+}
+
+Tick Checks::content_since() const {
+  Tick latest = 0;
+  for (const Entry& entry : all_)
+    if (entry.content_since != kNever) latest = std::max(latest, entry.content_since);
+  return latest;
+}
+
+/// Whether the error of a jq filter hides the answers that a check needs. If so, this notes that in `found`.
+bool Checks::is_blinded(const Kind& kind, metrics::Programs& found) const {
+  const std::string error = history_.filter_errors().open_error(kind.request);
+  if (error.empty()) return false;
+  for (const Figure& figure : kind.figures) found.cannot_judge(figure.name, error);
+  found.filter_error = error;
+  return true;
+}
+
+void Checks::conclude(metrics::Programs& found) const {
+  const std::size_t earlier = found.findings.size();
+  for (const Entry& entry : all_)
+    if (!is_blinded(*entry.kind, found)) entry.check->conclude(found);
+  const bool has_faults = std::ranges::any_of(
+      scenario_.faults, [](const scenario::Fault& each) { return each.effect != scenario::Effect::settles; });
+  for (metrics::Finding& finding : std::span(found.findings).subspan(earlier)) {
+    finding.scope.until = std::min(finding.scope.until, history_.phase().at);
+    if (const Figure* const figure = figure_named(finding.figure); figure != nullptr && figure->is_symptom)
+      finding.needs_a_fault = has_faults;  // until a run without faults shows it, too
+  }
+  limit_repairs(scenario_, history_.excuses().all(), found.findings);
+}
+
+void Checks::conclude() {
+  const auto earlier = std::ssize(found_.findings);
+  conclude(found_);
+  has_concluded_ = true;
+  if (!found_.waits.is_short) {
+    for (auto each = found_.findings.begin() + earlier;
+         each != found_.findings.end() && scenario_.programs.haste.is_in_search; ++each)
+      found_.concluded.insert(lesson_of(*each, history_.excuses().all()));
+    return;
+  }
+  std::set<std::string> failing;
+  for (const metrics::Finding& failure :
+       judge(scenario_, found_.findings, history_.excuses().all()).failures())
+    failing.insert(failure.figure);
+  found_.findings.erase(
+      std::remove_if(found_.findings.begin() + earlier, found_.findings.end(),
+                     [&](const metrics::Finding& each) { return !failing.contains(each.figure); }),
+      found_.findings.end());
+}
+
+void Checks::add_kept(std::vector<metrics::Finding>& findings) const {
+  std::set<std::string> present;
+  for (const metrics::Finding& finding : findings) present.insert(signature_of(finding));
+  for (const metrics::Finding& finding : kept_)
+    if (!present.contains(signature_of(finding))) findings.push_back(finding);
+}
+
+Open Checks::open() const {
+  std::set<std::string> kept;
+  for (const metrics::Finding& finding : kept_) kept.insert(signature_of(finding));
+  Open open;
+  for (Ruling& each : judge_now().all) {
+    open.has_lasting_failure |= each.standing == Standing::fails && !each.figure->may_mend;
+    if (each.standing <= Standing::known && each.figure->may_mend &&
+        (kept.empty() || !kept.contains(signature_of(each.finding))))
+      open.failures.push_back(std::move(each));
+  }
+  return open;
+}
+
+bool Checks::needs_full_ending(metrics::Memory& memory) const {
+  if (scenario_.programs.checks.has("check") && settles() == kNever) return true;
+  const scenario::Haste& haste = scenario_.programs.haste;
+  metrics::Programs found = {found_.findings};
+  conclude(found);
+  return std::ranges::any_of(
+      std::span(found.findings).subspan(found_.findings.size()), [&](const metrics::Finding& each) {
+        return haste.wanted.empty()
+                   ? haste.waits_for_news && !memory.recall({metrics::Lesson::Of::ending,
+                                                             lesson_of(each, history_.excuses().all())})
+                   : has_signature(each, haste.wanted);
+      });
+}
+
+void Checks::keep_open_failures() {
+  for (Ruling& failure : open().failures) {
+    failure.finding.text +=
+        fmt::format(". This was seen when a round ended, at {}", shown_time(history_.phase().at));
+    kept_.push_back(std::move(failure.finding));
+  }
+}
+
+Rulings Checks::judge_now() const {
+  metrics::Programs found = {found_.findings};
+  if (settles() == kNever) conclude(found);
+  if (!kept_.empty()) add_kept(found.findings);
+  return judge(scenario_, found.findings, history_.excuses().all());
+}
+
+Tick Checks::watch_until() const {
+  Tick latest = 0;
+  for (const Entry& entry : all_) latest = std::max(latest, entry.check->watches_until());
+  return latest;
+}
+
+bool Checks::are_in_doubt() const {
+  return std::ranges::any_of(all_, [](const Entry& entry) { return entry.check->is_in_doubt(); });
+}
+
+void Checks::judge_nothing(const Kind& kind, const std::string& why) {
+  for (const Figure& figure : kind.figures)
+    if (figure.counts_findings() || !has_concluded_) found_.cannot_judge(figure.name, why);
+}
+
+/// While a jq filter failed, no answer could show a change. So the times of a check may be far too long.
+void Checks::drop_blind_times(const Kind& kind) {
+  const std::string error = history_.filter_errors().first_error(kind.request);
+  for (const Figure& figure : kind.figures)
+    if (!error.empty() && figure.unit == Figure::Unit::time) {
+      found_.figures.front().erase(std::string(figure.name));
+      found_.cannot_judge(figure.name, error);
+    }
+}
+
+void Checks::finish(const std::string& why_broken_off) {
+  add_kept(found_.findings);
+  for (const Entry& entry : all_) {
+    if (!has_concluded_) judge_nothing(*entry.kind, why_broken_off);
+    if (entry.check->is_in_doubt())
+      judge_nothing(*entry.kind, why_broken_off.empty() ? "this run was not compared with one without faults"
+                                                        : why_broken_off);
+    if (!is_blinded(*entry.kind, found_)) entry.check->finish(found_);
+    drop_blind_times(*entry.kind);
+  }
+  limit_repairs(scenario_, history_.excuses().all(), found_.findings);
+  if (!has_concluded_ && std::ranges::any_of(found_.findings, is_flood)) warn_of_open_mistakes();
+}
+
+/// A flood ends a run before its recovery period is over. What is wrong by then might still have mended, so
+/// it only warns.
+void Checks::warn_of_open_mistakes() {
+  const Tick calm_since = history_.disturbances().calm_since();
+  if (calm_since == kNever) return;
+  metrics::Programs open;
+  conclude(open);
+  std::set<std::string> kinds;
+  for (metrics::Finding& mistake : judge(scenario_, open.findings, history_.excuses().all()).failures()) {
+    if (!kinds.insert(mistake.flaw.kind).second) continue;
+    mistake.text = fmt::format("when the flood ended the run, {} after the faults, this was still wrong: {}",
+                               shown_time(history_.phase().at - calm_since),
+                               mistake.observed.empty() ? mistake.text : mistake.observed);
+    mistake.lacking = 0;
+    found_.add(kWarning, std::move(mistake));
+  }
+}
+
+void Checks::count() {
+  for (const Figure* figure : figures()) {
+    const std::uint64_t count = figure->counts_findings() ? found_.count_of(figure->name) : 0;
+    const bool is_declared = std::ranges::any_of(all_, [&](const Entry& entry) {
+      return std::ranges::count(entry.kind->figures, figure->name, &Figure::name) > 0;
+    });
+    if (count > 0) found_.unjudged.erase(std::string(figure->name));
+    if (count > 0 || (figure->counts_findings() && is_declared && !found_.unjudged.contains(figure->name)))
+      found_.measure(figure->name).add(static_cast<std::int64_t>(count));
+  }
+  std::set<std::pair<std::string, std::string>> told;
+  const auto is_news = [&told](const metrics::Finding& each) {
+    return told.emplace(each.flaw.kind, each.excused ? "" : each.request).second;
+  };
+  for (const metrics::Finding& warning : found_.findings_of(kWarning)) is_news(warning);
+  for (const metrics::Finding& finding : std::vector(found_.findings)) {
+    if (!finding.excused) found_.lacking += finding.lacking;
+    if (const Figure* figure = figure_named(finding.figure);
+        figure != nullptr && figure->zero == Figure::Zero::wished &&
+        expectation_on(figure->name, scenario_) == nullptr && is_news(finding))
+      found_.add(kWarning, finding);
+  }
+}
+
+}  // namespace hearsay::checks

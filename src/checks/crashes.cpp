@@ -1,0 +1,178 @@
+// A node must keep running. This check also reports the mistakes that clients and transports saw by
+// themselves.
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "checks/check.hpp"
+#include "checks/crash_report.hpp"
+#include "checks/crashes.hpp"
+#include "checks/flaws.hpp"
+#include "checks/frames.hpp"
+#include "checks/old_signature.hpp"
+#include "checks/signature.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+class Crashes final : public Check {
+ public:
+  explicit Crashes(const Context& context) : context_(context), history_(context.history) {}
+
+  void observe(const history::Record& record) override {
+    if (const auto* message = std::get_if<history::Message>(&record)) note(*message);
+    if (const auto* finding = std::get_if<metrics::Finding>(&record)) add(*finding);
+
+    if (const auto* change = std::get_if<history::NodeChange>(&record);
+        change != nullptr && change->ending && !change->is_supervised_exit() && !is_of_description(*change))
+      add(finding_of(*change));
+    const auto* operation = std::get_if<history::Operation>(&record);
+    if (operation != nullptr && operation->result == history::Operation::Result::open &&
+        history_.is_virtual())
+      last_.erase(operation->node);  // the request is a likelier reason now
+  }
+
+ private:
+  /// The last message that a node got. If the node crashes, that message may be the reason.
+  struct Last {
+    NodeId from = 0;
+    std::string line = {};
+    Tick at = 0;
+    bool is_again = false;
+  };
+
+  void add(metrics::Finding finding) {
+    if (finding.ending) name(finding, *finding.ending);
+    context_.found.findings.push_back(std::move(finding));
+  }
+
+  /// Names a crash by what its process has printed, or else by how it ended. A forbidden line of that report
+  /// is a part of the crash. An end that quotes a broken assertion is a part of that.
+  void name(metrics::Finding& crash, const Ending& ending) {
+    const history::LastLines& last = history_.last_lines(crash.node);
+    const std::vector<std::string_view> log = last.before(crash.at);
+    crash.mark = ending.words;
+    add_old_signatures(crash, log, last.last_burst(crash.at));
+    std::set<std::string> reported;
+    if (const std::optional<CrashReport> report = crash_report_of(ending, log)) {
+      crash.mark = report->reason;
+      crash.frame = report->frame;
+      quote(*report, crash);
+      if (context_.scenario.programs.checks.has("forbid"))
+        for (const std::string_view line : report->lines) reported.insert(masked(line));
+      reported.erase("");
+    }
+    const std::vector<std::string_view> own = ending.output ? ending.output->lines() : log;
+    for (metrics::Finding& other : context_.found.findings) {
+      if (other.node != crash.node || crash.at - other.at >= kSecond) continue;
+      const auto ends_mark = [&](const std::string& line) { return other.mark.ends_with(line); };
+      const auto has_mark = [&](std::string_view line) { return line.find(other.mark) != line.npos; };
+      if (other.figure == kForbidden && std::ranges::any_of(reported, ends_mark))
+        other.part_of.emplace(kCrashes, crash.node);
+      if (other.figure == kViolations && may_have_trace(ending) && std::ranges::any_of(own, has_mark))
+        crash.part_of.emplace(kViolations, crash.node);
+    }
+  }
+
+  /// A wrapper may have kept the report from the log.
+  static void quote(const CrashReport& report, metrics::Finding& crash) {
+    constexpr std::size_t kMostLines = 20;
+    const auto has_heading = [&](const std::string& line) {
+      return line.find(report.lines.front()) != line.npos;
+    };
+    if (std::ranges::any_of(crash.log, has_heading) || report.lines.size() < 2) return;
+    const Lines first = Lines(report.lines).first(std::min(report.lines.size(), kMostLines));
+    crash.log.assign(first.begin(), first.end());
+  }
+
+  /// A command that exits before its node was ever ready is wrong. The client tells that.
+  bool is_of_description(const history::NodeChange& end) const {
+    return !history_.has_formed() && !end.was_up && !end.ending.value().is_crash();
+  }
+
+  /// A repeated version is a likelier reason than a new one, so new ones do not replace it at once.
+  void note(const history::Message& message) {
+    if (message.line.empty()) return;
+    Last& last = last_[message.to];
+    const bool is_again =
+        !message.told.empty() && history_.holdings().trail(message.told.back(), message.to).is_told_again;
+    if (is_again || !last.is_again || message.at - last.at >= crash_within_)
+      last = {message.from, std::string(message.line), message.at, is_again};
+  }
+
+  /// The text quotes the message that the node got just before, if there is one.
+  metrics::Finding finding_of(const history::NodeChange& crash) const {
+    metrics::Finding finding = finding_of_end(history_, "", crash);
+    finding.takes_out = crash.node;
+
+    if (const auto found = last_.find(crash.node);
+        found != last_.end() && crash.at - found->second.at < crash_within_) {
+      const Last& last = found->second;
+      const nlohmann::json body = nlohmann::json::parse(last.line)["body"];
+      finding.text +=
+          fmt::format(", after node {} {} {}", last.from,
+                      body.contains("in_reply_to") ? "answered it:" : "sent it", shown(body.dump()));
+      finding.quoted = metrics::Finding::Quoted{last.from, last.at};
+    }
+    finding.text += crash.last_words;
+    return finding;
+  }
+
+  Context context_;
+  const history::History& history_;
+  Duration crash_within_ = history_.crash_within();
+  std::map<NodeId, Last> last_;
+};
+
+}  // namespace
+
+/// A server may listen first, and then read its files. So an end soon after the start is also a failed start.
+metrics::Finding finding_of_end(const history::History& history, std::string_view who,
+                                const history::NodeChange& end) {
+  constexpr Duration kToRead = 10 * kSecond;
+  const Ending& ending = end.ending.value();
+  metrics::Finding finding = {
+      .text = fmt::format("{}node {} {} {}", who, end.node, ending.words,
+                          history.has_begun() ? "at " + shown_time(end.at) : "before clients began"),
+      .flaw = ending.by == Ending::By::hang ? kHang : kCrash,
+      .node = end.node,
+      .at = history.has_begun() ? end.at : 0,
+      .log = end.log,
+      .figure = std::string(kCrashes),
+      .scope = {{ending.is_crash() ? metrics::Symptom::crash : metrics::Symptom::exit}},
+      .ending = ending};
+  if (!end.was_up || end.at < history.lives().of(end.node).started + kToRead)
+    finding.scope.symptoms.push_back(metrics::Symptom::failed_start);
+  return finding;
+}
+
+void name_by_stack(metrics::Finding& crash) {
+  const Ending& ending = crash.ending.value();
+  add_old_frame(crash, own_frame_in(ending.stack));
+  if (crash.frame) return;
+  if (std::string place = place_of(ending); !place.empty()) crash.frame = std::move(place);
+}
+
+Kind crashes() {
+  return {.name = "crashes",
+          .figures = {{.name = kCrashes,
+                       .meaning = "nodes that crashed, exited, hung, did not answer at the end of the run, "
+                                  "or violated their protocol",
+                       .plain = "no node crashed or hung",
+                       .gravity = 9,
+                       .title = "Node {node} fails"}},
+          .applies = [](const scenario::Scenario&) { return true; },
+          .make = make<Crashes>,
+          .subject = "crashes"};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,315 @@
+// Data recovers in time. This measures how long data stays wrong after the faults. It warns of what the last
+// read does not show: a version that was gone for long, a deleted one that was back, and new writes that are
+// slow.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "base/shown.hpp"
+#include "checks/blame.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kSlowData = "slow_data";
+
+class DataRecovery final : public Check {
+ public:
+  explicit DataRecovery(const Context& context)
+      : scenario_(context.scenario), history_(context.history), holdings_(history_.holdings()) {}
+
+  void observe(const history::Record& record) override {
+    if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && calm->has_writes)
+      calm_ = *calm;
+    if (const auto* calm = std::get_if<history::CalmWrites>(&record); calm != nullptr && !calm->loses_any)
+      calm_delay_ = calm->longest_delay;
+    if (!history_.disturbances().has_any() || history_.phase().phase >= history::Phase::end) return;
+    if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
+      longest_ = longest_recovery();
+    if (const auto* belief = std::get_if<history::Belief>(&record); belief != nullptr && has_full_views())
+      last_belief_ = belief->at;
+    if (const auto* change = history::going_down(record))
+      std::erase_if(back_, [&](const auto& each) {
+        return each.first.second == change->node || holdings_.write(each.first.first).node == change->node;
+      });
+    if (const auto* sample = std::get_if<history::Sample>(&record); sample != nullptr && sample->is_whole)
+      take(*sample);
+  }
+
+  void conclude(metrics::Programs& found) const override {
+    if (calm_since() == kNever)
+      return found.cannot_judge(kDataRecovery, history_.disturbances().why_never_calm());
+    measure_refills(found);
+    if (holdings_.acknowledged() == 0 || holdings_.write(0).asked >= calm_since())
+      return found.cannot_judge(kDataRecovery, "no node acknowledged a write before the faults ended");
+    const auto wrong = std::ranges::find_if(found.findings, [](const metrics::Finding& each) {
+      return each.figure == kGone || each.figure == kMissing || each.figure == kOrphans ||
+             each.figure == kDiverged || each.figure == kUndone;
+    });
+    const bool stays_wrong = wrong != found.findings.end();
+    if (std::ranges::any_of(found.findings, [this](const auto& each) { return is_lasting_relapse(each); }))
+      found.cannot_judge(kSlowData, "some data is still wrong at the end");
+    found.measure(kDataRecovery).add(stays_wrong ? kNever : longest_recovery());
+    if (const std::string text = stays_wrong ? wrong->text : last_repair_in_words(); !text.empty())
+      found.worst_cases.push_back({std::string(kDataRecovery), text});
+  }
+
+  bool is_in_doubt() const override { return gone_ && !calm_; }
+
+  /// A program that spreads news slowly may also repair slowly.
+  void finish(metrics::Programs& found) const override {
+    if (!has_whole_reads_) found.cannot_judge(kSlowData, R"(this needs a fault, and a "read" with "every")");
+    if (came_back_) found.add(kSlowData, *came_back_);
+    if (gone_ && calm_ && calm_->spread <= longest_gap_ / 3) found.add(kSlowData, *gone_);
+    if (!calm_ || calm_->loses_writes) return;
+    const Duration usual = std::max(calm_->spread, calm_delay_);
+    if (const history::Arrivals::Delay& delay = history_.arrivals().longest_delay();
+        delay.is_long_beside(usual))
+      found.add(kSlowData, finding_of(delay, usual));
+  }
+
+ private:
+  struct Repair {
+    Tick at = 0;
+    Slot slot = 0;
+    NodeId node = 0;
+  };
+
+  static metrics::Finding finding_of(const history::Arrivals::Delay& delay, Duration spread) {
+    return {
+        .text = fmt::format("new writes arrive slowly: node {} acknowledged them from {}, while no fault "
+                            "acted, and node {} showed none until {}. Without faults, they take at most {}",
+                            delay.writer, shown_time(delay.from), delay.reader, shown_time(delay.until),
+                            shown_time(spread)),
+        .flaw = {"slow-writes", "a node should send new writes as fast as it did before the faults"},
+        .node = delay.writer,
+        .at = delay.until,
+        .scope = {{metrics::Symptom::lack}, {{kInitiator}}, delay.from, delay.until}};
+  }
+
+  /// A program that is not durable owes no older write. A comparison still shows if a restarted node no
+  /// longer gets them.
+  void measure_refills(metrics::Programs& found) const {
+    const history::Debts debts = history_.debts();
+    for (const NodeId node : history_.witnesses()) {
+      const history::Holdings::Holder& holder = holdings_.holder(node);
+      if (holder.killed == kNever) continue;
+      const Tick started = history_.lives().of(node).started;
+      std::vector<Slot> lacking;
+      for (Slot slot = 0; slot < holdings_.versions() && holdings_.write(slot).asked < started; ++slot) {
+        if (!holdings_.is_shown_since_kill(slot, node) && !debts.sources_of(slot).empty())
+          lacking.push_back(slot);
+        if (const auto& trail = holdings_.trail(slot, node); !holder.shows_all && trail.changed > trail.seen)
+          found.redefined.emplace(kDataRecovery);
+      }
+      found.measure(kNotRefilled).add(lacking.empty() ? 0 : 1);
+      if (!lacking.empty())
+        found.worst_cases.push_back(
+            {std::string(kNotRefilled),
+             fmt::format(
+                 "node {} restarted at {}, and at {} it has not shown {} again, such as version {}, which "
+                 "node {} has",
+                 node, shown_time(started), shown_time(history_.phase().at),
+                 shown_count(lacking.size(), "older write"), lacking.front() + 1,
+                 debts.sources_of(lacking.front()).front())});
+    }
+  }
+
+  /// A version that a node has never had is a lost message, and no slow recovery.
+  bool is_lasting_relapse(const metrics::Finding& finding) const {
+    if (finding.figure == kMissing && finding.version > 0 && finding.node < history_.nodes())
+      return holdings_.trail(static_cast<Slot>(finding.version - 1), finding.node).seen != kNever;
+    return finding.figure == kGone || finding.figure == kOrphans || finding.figure == kDiverged ||
+           finding.figure == kUndone;
+  }
+
+  /// Partial views may change for ever, so they do not say when the membership has recovered.
+  bool has_full_views() const { return !scenario::has_partial_views(scenario_); }
+
+  Tick calm_since() const { return history_.disturbances().calm_since(); }
+
+  /// Returns when a node last got a version from before the end of the faults, or dropped an orphan.
+  Repair last_repair() const {
+    Repair last;
+    for (const NodeId node : history_.witnesses())
+      for (Slot slot = 0; slot < holdings_.versions() && holdings_.write(slot).asked < calm_since(); ++slot)
+        if (const history::Holdings::Trail& trail = holdings_.trail(slot, node);
+            trail.changed > last.at && (trail.held || history_.debts().is_orphan(slot)))
+          last = {trail.changed, slot, node};
+    return last;
+  }
+
+  Duration longest_recovery() const {
+    if (calm_since() == kNever) return longest_;
+    return std::max(longest_, (scenario::is_map(scenario_) ? keys_agreed_ : last_repair().at) - calm_since());
+  }
+
+  /// It is empty if nothing needed a repair after the last faults.
+  std::string last_repair_in_words() const {
+    const std::string ended = ". The faults ended at " + shown_time(calm_since());
+    if (scenario::is_map(scenario_))
+      return keys_agreed_ <= calm_since() ? ""
+                                          : fmt::format("nodes differed in key {} until {}{}", last_key_,
+                                                        shown_time(keys_agreed_), ended);
+    const auto [at, slot, node] = last_repair();
+    if (at <= calm_since()) return "";
+    if (holdings_.trail(slot, node).held) return arrival_in_words(history_, slot, node, at) + ended;
+    return fmt::format("node {} served version {} until {}, though its owner had gone down{}", node, slot + 1,
+                       shown_time(at), ended);
+  }
+
+  /// A key is wrong if nodes differ in it before its first write after the faults, or since an older value
+  /// has reached one of them late. It is right again when they agree, or all serve such a write.
+  void follow_keys(Tick now) {
+    const std::vector<NodeId> nodes = history_.witnesses();
+    const auto is_new = [this](Slot write) { return holdings_.write(write).asked >= calm_since(); };
+    for (const auto& [name, key] : history_.entries().keys()) {
+      bool are_equal = true;
+      bool are_new = true;
+      bool has_late_value = false;
+      for (const NodeId node : nodes) {
+        const std::vector<Slot>& values = history::Entries::served(key, node);
+        are_equal &= values == history::Entries::served(key, nodes.front());
+        are_new &= std::ranges::any_of(values, is_new);
+        for (const Slot value : values)
+          has_late_value |= !is_new(value) && holdings_.trail(value, node).changed == now;
+      }
+      if (!are_equal && (has_late_value || !is_new(key.writes.back()))) wrong_keys_.insert(name);
+      if ((are_equal || are_new) && wrong_keys_.erase(name) > 0) {
+        keys_agreed_ = now;
+        last_key_ = name;
+      }
+    }
+  }
+
+  void take(const history::Sample& sample) {
+    has_whole_reads_ = true;
+    if (scenario::is_map(scenario_) && calm_since() != kNever) follow_keys(sample.at);
+    for (const auto& [slot, lacked] : holdings_.change().regained) {
+      if (lacked < history_.lives().of(sample.node).started) continue;
+      if (const Tick deleted = deleted_at(slot); deleted <= lacked)
+        back_[{slot, sample.node}] = sample.at;
+      else if (deleted == kNever)
+        note_gap(slot, lacked, sample);
+    }
+    std::erase_if(back_, [&](const auto& each) {
+      const auto [slot, node] = each.first;
+      if (holdings_.trail(slot, node).held) return false;
+      note_return(slot, node, each.second);
+      return true;
+    });
+  }
+
+  /// Returns when a client deleted the value, or when its owner went down and lost it. Else it returns
+  /// kNever.
+  Tick deleted_at(Slot value) const {
+    const history::Holdings::Write& write = holdings_.write(value);
+    if (history_.debts().is_orphan(value)) return history_.lives().last_end(write.node).at;
+    if (write.key == 0) return kNever;
+    for (const Slot later : history_.entries().keys().at(write.key).writes)
+      if (later > value && holdings_.write(later).deletes && holdings_.is_acknowledged(later) &&
+          history_.entries().shown_before(value, later) != kNever)
+        return holdings_.write(later).asked;
+    return kNever;
+  }
+
+  /// Only the time after the faults counts, and only as far as reads have shown the gap.
+  void note_gap(Slot slot, Tick lacked, const history::Sample& sample) {
+    constexpr Duration kLong = 20 * kSecond;
+    if (calm_since() == kNever) return;
+    const Duration of_members = std::max<Duration>(last_belief_ - calm_since(), 0);
+    const Duration gap = sample.unchanged_until - std::max(lacked, calm_since());
+    if (gap < kLong + 2 * of_members || gap <= longest_gap_) return;
+    longest_gap_ = gap;
+    gone_ = finding_of(
+        slot, sample.node, lacked, sample.at,
+        {"slow-recovery", "a node should get the data of a peer back as soon as it sees that peer again"});
+    gone_->text = fmt::format(
+        "data recovers slowly: node {} had served version {}, but lacked it from {} to {}. The "
+        "faults ended at {}{}",
+        sample.node, slot + 1, shown_time(lacked), shown_time(sample.at), shown_time(calm_since()),
+        scenario::has_members(scenario_) && has_full_views()
+            ? ", and membership took " + shown_time(of_members)
+            : "");
+  }
+
+  /// A value that only one read has shown again may have crossed its delete on the way.
+  void note_return(Slot slot, NodeId node, Tick from) {
+    const history::Holdings::Trail& trail = holdings_.trail(slot, node);
+    if (came_back_ || trail.kept < from + history::Entries::kToTakeIn || deleted_at(slot) == kNever) return;
+    came_back_ =
+        finding_of(slot, node, from, trail.lacked,
+                   {"back-for-a-while", "a node should remember what it has dropped, and not take it again"});
+    came_back_->text = fmt::format(
+        "version {} is back for a while: {} at {}, and node {} dropped it, but served it again "
+        "from {} to {}",
+        slot + 1, history_.debts().is_orphan(slot) ? "its owner went down" : "a client deleted it",
+        shown_time(deleted_at(slot)), node, shown_time(from), shown_time(trail.lacked));
+  }
+
+  metrics::Finding finding_of(Slot slot, NodeId node, Tick from, Tick until, metrics::Flaw flaw) const {
+    return {.flaw = std::move(flaw),
+            .version = Version{slot} + 1,
+            .node = node,
+            .at = until,
+            .scope = {{metrics::Symptom::lack}, {{holdings_.write(slot).node}, {node}}, from, until}};
+  }
+
+  const scenario::Scenario& scenario_;
+  const history::History& history_;
+  const history::Holdings& holdings_;
+  bool has_whole_reads_ = false;
+  Tick last_belief_ = 0;
+  Duration longest_ = 0;  // An earlier round has needed so long.
+  std::set<std::uint32_t> wrong_keys_;
+  Tick keys_agreed_ = 0;
+  std::uint32_t last_key_ = 0;                    // The nodes have agreed on this key last.
+  std::map<std::pair<Slot, NodeId>, Tick> back_;  // A node has served a deleted value again since this time.
+  std::optional<metrics::Finding> came_back_;
+  std::optional<metrics::Finding> gone_;
+  Duration longest_gap_ = 0;
+  std::optional<history::Calm> calm_;
+  Duration calm_delay_ = kNever;  // The last writes take so long without faults.
+};
+
+}  // namespace
+
+Kind data_recovery() {
+  constexpr std::string_view kNone = "this needs a server with writes, and faults";
+  Figure slow = wished(kSlowData,
+                       "1 for a write that was missing far longer than membership took to converge, 1 for a "
+                       "deleted one that came back for a while, and 1 for new writes that arrive slowly",
+                       "data recovers promptly", "The data of node {node} recovers slowly", kNone);
+  slow.is_optional = true;
+  return {
+      .name = "data recovery",
+      .figures = {{.name = kDataRecovery,
+                   .meaning =
+                       "the time from the end of the last fault until the data of all nodes has converged",
+                   .plain = "data convergence time",
+                   .unit = Figure::Unit::time,
+                   .total = Figure::Total::greatest,
+                   .zero = Figure::Zero::never,
+                   .in_row = "data converged",
+                   .none = kNone},
+                  slow,
+                  {.name = kNotRefilled,
+                   .meaning = "restarted nodes that have not shown again each older write that a peer has",
+                   .plain = "restarted nodes without their older data",
+                   .zero = Figure::Zero::never,
+                   .none = "no node restarted"}},
+      .applies =
+          [](const scenario::Scenario& scenario) {
+            return scenario.programs.server && scenario.publish.versions > 0 && !scenario.faults.empty();
+          },
+      .make = make<DataRecovery>,
+      .subject = "data that recovers slowly",
+      .request = "read"};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,235 @@
+// A detector of races or of memory errors must report nothing. The node may live on, so a run can have
+// several reports.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "base/shown.hpp"
+#include "checks/check.hpp"
+#include "checks/detector_report.hpp"
+#include "checks/flaws.hpp"
+#include "checks/old_signature.hpp"
+#include "checks/prefix.hpp"
+#include "checks/printed.hpp"
+#include "checks/signature.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+std::string words_of(const DetectorReport::Place& place) {
+  if (place.function.empty()) return "a place that the report does not name";
+  return printable(place.function + (place.source.empty() ? "" : " at " + place.source));
+}
+
+class Detectors final : public Check {
+ public:
+  explicit Detectors(const Context& context)
+      : scenario_(context.scenario), history_(context.history), found_(context.found) {}
+
+  void observe(const history::Record& record) override {
+    if (const std::optional<history::Printed> line = printed_in(record, scenario_)) take(*line);
+    if (const auto* step = std::get_if<history::Step>(&record))
+      for (auto each = open_.begin(); each != open_.end();)
+        if (const auto& [writer, open] = *each++; std::abs(step->at - open.last_at) >= kSecond) close(writer);
+    if (const auto* change = history::going_down(record)) note_end(change->node, change->at);
+    if (const auto* finding = std::get_if<metrics::Finding>(&record); finding != nullptr && finding->ending)
+      note_end(finding->node, finding->at);
+  }
+
+  void finish(metrics::Programs& found) const override {
+    for (const auto& [writer, open] : open_) add(writer.first, open);
+    if (!found.builds.contains(Build::with_detector))
+      found.cannot_judge(kReports, "no node is known to be built with a sanitizer or race detector");
+  }
+
+ private:
+  /// A node and one of its threads.
+  using Writer = std::pair<NodeId, int>;
+
+  /// The lines of a report so far.
+  struct Pending {
+    Tick at;
+    Tick last_at;
+    bool is_early;  // clients had not begun
+    std::string prefix;
+    bool is_copy;
+    std::vector<std::string> lines = {};
+    std::vector<std::string> with_prefix = {};  // Release 0.6 read these.
+  };
+
+  /// The report that a node has made last, as long as it may still end the node.
+  struct Last {
+    std::string signature;
+    Tick at;
+    bool is_fatal;
+    int thread;
+  };
+
+  void take(const history::Printed& line) {
+    constexpr std::size_t kMostLines = 200;
+    constexpr std::size_t kMostBytes = 1'000;
+    const Writer writer = {line.node, line.thread};
+    const std::string_view text = line.text.substr(0, kMostBytes);
+    if (const std::optional<std::string_view> prefix = prefix_of_report(text)) {
+      close(writer);
+      open_[writer] = {line.at, line.at, !history_.has_begun(), std::string(*prefix),
+                       is_copy(line, text.substr(prefix->size()))};
+    }
+    const auto open = open_.find(writer);
+    if (open == open_.end()) {
+      if (const auto last = last_.find(line.node); last != last_.end() &&
+                                                   last->second.thread == line.thread &&
+                                                   !last->second.is_fatal && !is_trailer(text))
+        last_.erase(last);
+      return;
+    }
+    open->second.last_at = line.at;
+    if (!open->second.prefix.empty()) open->second.with_prefix.emplace_back(text);
+    open->second.lines.emplace_back(after_prefix(text, open->second.prefix).value_or(text));
+    if (open->second.lines.size() == kMostLines || is_whole_report(open->second.lines)) close(writer);
+  }
+
+  /// Whether a wrapper prints a report that another thread has given it. The wrapper may have changed it.
+  bool is_copy(const history::Printed& line, std::string_view heading) {
+    constexpr std::size_t kMostRelayed = 100;
+    std::vector<std::pair<int, std::string>>& relayed = relayed_[line.node];
+    const auto original = std::ranges::find_if(relayed, [&](const auto& each) {
+      return each.first != line.thread && line.text.find(each.second) != std::string_view::npos;
+    });
+    const bool is_found = original != relayed.end();
+    if (is_found) relayed.erase(original);
+    if (line.is_relayed && relayed.size() < kMostRelayed) relayed.emplace_back(line.thread, heading);
+    return is_found;
+  }
+
+  static bool is_trailer(std::string_view line) {
+    return line.empty() || line.find("==") != std::string_view::npos ||
+           line.find("Sanitizer") != std::string_view::npos;
+  }
+
+  void close(Writer writer) {
+    const auto open = open_.extract(writer);
+    if (!open) return;
+    if (const std::optional<metrics::Finding> finding = add(writer.first, open.mapped()))
+      last_[writer.first] = {finding->counts_as, open.mapped().last_at,
+                             finding->flaw.kind == kMemoryError.kind, writer.second};
+  }
+
+  /// Adds the report unless this node has made one with its signature. Its forbidden lines become a part of
+  /// it.
+  std::optional<metrics::Finding> add(NodeId node, const Pending& open) const {
+    constexpr std::size_t kMostReports = 1'000;
+    const std::optional<DetectorReport> report = read_report(open.lines);
+    if (!report) return {};
+    metrics::Finding finding = finding_of(*report, node, open);
+    if (const auto old = open.with_prefix.empty() ? std::nullopt : read_report(open.with_prefix))
+      finding.old_signatures = {signature_of(finding_of(*old, node, open))};
+    if (open.is_copy) {
+      if (metrics::Finding* const original = report_with(signature_of(finding), node))
+        original->old_signatures.merge(finding.old_signatures);
+      return {};
+    }
+    std::set<std::string> marks;
+    for (metrics::Finding& other : found_.findings) {
+      if (other.figure != kForbidden || other.node != node) continue;
+      if (marks.empty())
+        for (const std::string& line : finding.log) marks.insert(masked(line));
+      if (std::ranges::any_of(
+              marks, [&](const std::string& mark) { return !mark.empty() && other.mark.ends_with(mark); }))
+        adopt(finding, other);
+    }
+    finding.counts_as = signature_of(finding);
+    if (metrics::Finding* const earlier = report_with(finding.counts_as, node))
+      earlier->places.insert(finding.places.begin(), finding.places.end());
+    else if (found_.count_of(kReports) < kMostReports)
+      found_.add(kReports, finding);
+    return finding;
+  }
+
+  static metrics::Finding finding_of(const DetectorReport& report, NodeId node, const Pending& open) {
+    const std::string when = open.is_early ? "while it started" : "at " + shown_time(open.at);
+    const DetectorReport::Place& first = report.places.front();
+    const DetectorReport::Place& second = report.places.back();
+    metrics::Finding finding = {
+        .flaw = *report.flaw,
+        .node = node,
+        .at = open.is_early ? 0 : open.at,
+        .log = {open.lines.begin(), open.lines.begin() + static_cast<std::ptrdiff_t>(report.lines)},
+        .figure = std::string(kReports),
+        .scope = {{metrics::Symptom::crash}}};
+    if (report.flaw == &kDataRace) {
+      finding.text = fmt::format("node {} had a data race {}, between {} and {}", node, when,
+                                 words_of(second), words_of(first));
+      finding.places = {fmt::format("{} and {}", std::min(words_of(first), words_of(second)),
+                                    std::max(words_of(first), words_of(second)))};
+      finding.mark =
+          printable(first.function.empty() ? second.function : first.function + " and " + second.function);
+    } else {
+      finding.text = fmt::format("node {} reported {} by {} {}, in {}", node, shown(report.what),
+                                 report.detector, when, words_of(first));
+      finding.mark = report.what;
+      finding.frame = printable(first.function);
+    }
+    return finding;
+  }
+
+  metrics::Finding* report_with(const std::string& signature, NodeId node) const {
+    const auto found = std::ranges::find_if(found_.findings, [&](const metrics::Finding& each) {
+      return each.figure == kReports && each.node == node && each.counts_as == signature;
+    });
+    return found == found_.findings.end() ? nullptr : &*found;
+  }
+
+  /// An older release may have seen only the part, so an entry for that accepts the report.
+  static void adopt(metrics::Finding& report, metrics::Finding& part) {
+    part.part_of.emplace(kReports, part.node);
+    report.old_signatures.insert(old_signature_of(part));
+    report.old_signatures.insert(part.old_signatures.begin(), part.old_signatures.end());
+  }
+
+  /// A detector ends its program by a status or by SIGABRT, right after its report. That end is a part of the
+  /// report.
+  void note_end(NodeId node, Tick at) {
+    for (auto each = open_.lower_bound({node, 0}); each != open_.end() && each->first.first == node;)
+      close(each++->first);
+    const auto last = last_.extract(node);
+    metrics::Finding* const report = last && std::abs(at - last.mapped().at) < kSecond
+                                         ? report_with(last.mapped().signature, node)
+                                         : nullptr;
+    if (report == nullptr) return;
+    for (metrics::Finding& end : found_.findings)
+      if (end.ending && end.node == node && (end.at == at || !history_.has_begun()) &&
+          !end.ending->is_panic &&
+          (end.ending->by == Ending::By::status || end.ending->has_signal(SIGABRT))) {
+        adopt(*report, end);
+        end.frame = "";  // the report has the stack
+      }
+  }
+
+  const scenario::Scenario& scenario_;
+  const history::History& history_;
+  metrics::Programs& found_;
+  std::map<Writer, Pending> open_;
+  std::map<NodeId, std::vector<std::pair<int, std::string>>> relayed_;  // headings that a wrapper may copy
+  std::map<NodeId, Last> last_;
+};
+
+}  // namespace
+
+Kind detectors() {
+  return {.name = "detectors",
+          .figures = {{.name = kReports,
+                       .meaning = "distinct reports of a sanitizer, or of Go's race detector",
+                       .plain = "no sanitizer reports a bug",
+                       .gravity = 11,
+                       .title = "A sanitizer reports a bug in node {node}",
+                       .is_optional = true}},
+          .applies = [](const scenario::Scenario&) { return true; },
+          .make = make<Detectors>,
+          .subject = "reports of detectors"};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,203 @@
+#include "checks/excusing.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "checks/flaws.hpp"
+#include "checks/judge.hpp"
+#include "checks/kinds.hpp"
+#include "checks/same_failure.hpp"
+#include "checks/shortfall.hpp"
+#include "checks/signature.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+using history::Excuse;
+using metrics::Finding;
+
+/// The figure and the kind of the warning that an excuse gives.
+std::pair<std::string_view, const metrics::Flaw*> warning_of(const Excuse& excuse) {
+  switch (excuse.cause) {
+    case Excuse::Cause::lost_data:
+      return {kUnsynced, &kNotSynced};
+    case Excuse::Cause::outsider:
+    case Excuse::Cause::no_quorum:
+    case Excuse::Cause::dead_seed:
+      return {kOutsiders, &kStaysOutside};
+    case Excuse::Cause::failed_join:
+      return {kOutsiders, &kGivesUpJoining};
+    case Excuse::Cause::damage:
+      return {kDamaged, &kTrustsBytes};
+    case Excuse::Cause::wrong_clock:
+      return {kMisordered, &kTrustsClock};
+    case Excuse::Cause::death:
+    case Excuse::Cause::failure:
+    case Excuse::Cause::deadlock:
+      break;
+  }
+  return {kFewerWriters, &kNeedsTheDead};
+}
+
+bool reaches(const Excuse& excuse, const Finding& finding) {
+  if (excuse.cause == Excuse::Cause::lost_data && finding.scope.is_repairable) return false;
+  const Tick until = finding.scope.until == kNever ? finding.at : finding.scope.until;
+  return excuse.from <= until && std::min(finding.scope.since, until) <= excuse.until &&
+         std::ranges::any_of(finding.scope.symptoms,
+                             [&](metrics::Symptom each) { return excuse.explains(each); });
+}
+
+/// An excuse of each node; nothing if some node has none.
+std::optional<std::vector<const Excuse*>> excuses_of_side(const std::vector<NodeId>& side,
+                                                          const std::vector<const Excuse*>& excuses) {
+  std::vector<const Excuse*> used;
+  for (const NodeId node : side) {
+    const auto own = std::ranges::find_if(excuses, [node](const Excuse* each) {
+      return !each->node || node == kInitiator || each->node == node;
+    });
+    if (own == excuses.end()) return {};
+    used.push_back(*own);
+  }
+  return used;
+}
+
+/// A plain warning without a moment is advice about the description.
+bool is_mistake(const Finding& finding) {
+  const Figure* const figure = figure_named(finding.figure);
+  return figure == nullptr ? finding.at != kNever : figure->counts_findings();
+}
+
+/// A warning names the likeliest cause. If another one explains the finding, too, a control run must show
+/// that the finding needs the first.
+std::vector<Excuse> without_needless_causes(const Finding& finding, std::vector<Excuse> valid,
+                                            const RunWithout& run_without) {
+  const auto is_alike = [&finding](Finding other) {
+    if (other.excused) other.figure = other.excused->figure;
+    return is_same_symptom(finding, other);
+  };
+  for (;;) {
+    const Excuse& likeliest = *excuses_for(finding, valid).front();
+    std::vector<Excuse> named;
+    std::vector<Excuse> others;
+    for (const Excuse& each : valid)
+      (warning_of(each) == warning_of(likeliest) ? named : others).push_back(each);
+    if (excuses_for(finding, others).empty() || std::ranges::none_of(run_without(named).findings, is_alike))
+      return valid;
+    valid = std::move(others);
+  }
+}
+
+void excuse(Finding& finding, const std::vector<const Excuse*>& used, const scenario::Scenario& scenario) {
+  std::set<std::string> faults;
+  for (const Excuse* each : used)
+    for (const Fate fault : each->faults)
+      if (fault != kGoesOn) faults.insert(scenario.faults.at(fault - 1U).name);
+  finding.excused = {finding.figure, finding.flaw.kind, {faults.begin(), faults.end()}};
+  const std::string& lead = used.front()->text;
+  finding.text = lead + (lead.ends_with(". ") ? capitalized(finding.text) : finding.text);
+  const auto [figure, flaw] = warning_of(*used.front());
+  finding.figure = figure;
+  finding.counts_as.clear();
+  finding.needs_a_fault.reset();
+  finding.old_mark.reset();
+  finding.old_signatures.clear();
+  if (finding.former_signature) finding.former_signature = "";
+  finding.ending.reset();
+  finding.frame.reset();
+  finding.flaw = *flaw;
+  finding.mark = used.front()->cause == Excuse::Cause::lost_data && finding.excused->figure == kCrashes
+                     ? "no start"
+                     : used.front()->mark;
+}
+
+}  // namespace
+
+/// A difference is explained if at most one side is left once the excused nodes are taken out.
+std::vector<const Excuse*> excuses_for(const Finding& finding, std::span<const Excuse> excuses) {
+  std::vector<const Excuse*> reaching;
+  for (const Excuse& each : excuses)
+    if (reaches(each, finding)) reaching.push_back(&each);
+  // The likeliest comes first: the next one after the moment of the finding, or else the last one before it.
+  std::ranges::stable_sort(reaching, {}, [&](const Excuse* each) {
+    return std::pair(each->from < finding.at, std::abs(each->from - finding.at));
+  });
+  std::vector<std::vector<NodeId>> sides = finding.scope.sides;
+  if (sides.empty()) sides = {{finding.node}};
+  std::vector<const Excuse*> used;
+  std::size_t left = 0;
+  for (const std::vector<NodeId>& side : sides)
+    if (const auto own = excuses_of_side(side, reaching))
+      used.insert(used.end(), own->begin(), own->end());
+    else
+      ++left;
+  return left <= 1 ? used : std::vector<const Excuse*>();
+}
+
+void limit_repairs(const scenario::Scenario& scenario, std::span<const Excuse> excuses,
+                   std::span<Finding> findings) {
+  for (Finding& finding : findings) {
+    if (!finding.scope.is_repairable) continue;
+    const bool is_excused = !excuses_for(finding, excuses).empty();
+    finding.scope.is_repairable = false;
+    if (is_excused || excuses_for(finding, excuses).empty() || !demands_delivery(scenario)) continue;
+    finding.scope.is_repairable = true;
+    // Release 0.10 did not wait for new writes at such a node.
+    if (!finding.former_signature)
+      finding.set_former_signature(finding.figure == kUndelivered ? "" : kNotSynced.kind);
+  }
+}
+
+std::string lesson_of(const Finding& finding, std::span<const Excuse> excuses) {
+  const std::vector<const Excuse*> used = excuses_for(finding, excuses);
+  return used.empty() ? stem_of(finding)
+                      : fmt::format("{} {} {}", static_cast<int>(used.front()->cause), used.front()->mark,
+                                    stem_of(finding));
+}
+
+void apply_excuses(const scenario::Scenario& scenario, metrics::Memory& memory,
+                   std::span<const Excuse> excuses, const RunWithout& run_without, metrics::Programs& found) {
+  if (excuses.empty()) return;
+  std::set<std::string_view> failing;  // the figures that would fail without any excuse
+  for (const Ruling& ruling : judge(scenario, found.findings).all)
+    if (ruling.standing <= Standing::follows) failing.insert(ruling.figure->name);
+  for (Finding& finding : found.findings) {
+    // Whoever writes an expectation on the writers means it also beside a dead node.
+    const scenario::Expectation* const expectation = expectation_on(finding.figure, scenario);
+    const bool is_written = expectation != nullptr &&
+                            expectation->source == scenario::Expectation::Source::written &&
+                            finding.figure != kUndelivered;
+    std::vector<Excuse> valid;
+    std::ranges::copy_if(excuses, std::back_inserter(valid), [&](const Excuse& each) {
+      return reaches(each, finding) && !(is_written && each.cause == Excuse::Cause::death);
+    });
+    if (excuses_for(finding, valid).empty() || !is_mistake(finding)) continue;
+    const scenario::Haste& haste = scenario.programs.haste;
+    const metrics::Lesson lesson = {metrics::Lesson::Of::excuse, lesson_of(finding, valid)};
+    const bool would_fail = failing.contains(finding.figure);
+    if ((would_fail ? haste.ends_at_failure && lesson_on(finding, memory) : haste.reuses_answers) &&
+        memory.recall({metrics::Lesson::Of::no_excuse, lesson.signature}))
+      continue;
+    const bool is_tested = haste.wanted.empty() ? !(haste.reuses_answers && memory.recall(lesson))
+                                                : has_signature(finding, haste.wanted);
+    using Answer = ControlResult::Answer;
+    const Answer answer = is_tested ? run_without(valid).answer_on(finding) : Answer::unknown;
+    if (answer == Answer::same_failure) {
+      found.refuted.insert(lesson.signature);
+      continue;
+    }
+    if (answer == Answer::failure_gone) {
+      valid = without_needless_causes(finding, std::move(valid), run_without);
+      found.upheld.insert(lesson_of(finding, valid));
+    }
+    // Without an answer, a program gets the benefit of the doubt, but a warning names no cause.
+    if (would_fail || !is_tested || answer == Answer::failure_gone)
+      excuse(finding, excuses_for(finding, valid), scenario);
+  }
+}
+
+}  // namespace hearsay::checks

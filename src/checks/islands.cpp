@@ -1,0 +1,105 @@
+// No islands: if packets connect all members of a cluster at rest, they do so again after the faults. This
+// needs no request. Most runs need no yardstick, since their last packets connect all.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <numeric>
+
+#include "base/shown.hpp"
+#include "checks/beliefs.hpp"
+#include "checks/check.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kIslands = "islands";
+
+class Islands final : public Check {
+ public:
+  explicit Islands(const Context& context) : context_(context), history_(context.history) {}
+
+  void observe(const history::Record& record) override {
+    if (const auto* calm = std::get_if<history::Calm>(&record)) is_silent_at_rest_ |= !calm->is_connected;
+    if (history::enters(record, history::Phase::end)) {
+      // Packets right after the faults may be the last ones, so only the later half of that time counts.
+      since_ = std::max(std::midpoint(history_.phase().calm_since, history_.phase().at),
+                        history_.phase().at - kLastStretch);
+      look(history_.phase().at);
+    }
+    const auto* step = std::get_if<history::Step>(&record);
+    if (step == nullptr || apart_.empty()) return;
+    if (history_.phase().phase == history::Phase::rest)
+      look(step->at);
+    else if (history_.islands_since(since_).empty())  // The split may still heal while clients write again.
+      apart_.clear();
+  }
+
+  bool is_in_doubt() const override {
+    return !apart_.empty() && now_ < since_ + kToMerge && why_not().empty();
+  }
+
+  void finish(metrics::Programs& found) const override {
+    if (apart_.empty() || is_in_doubt()) return;
+    if (const std::string why = why_not(); !why.empty()) return found.cannot_judge(kIslands, why);
+    found.add(kIslands,
+              {.text = fmt::format("the cluster is split into islands: from {} to {}, after the faults, no "
+                                   "packet passed between {} "
+                                   "and the others. Without faults, packets connect all nodes within {}",
+                                   shown_time(since_), shown_time(now_), nodes_in_words(apart_),
+                                   shown_time(kLastStretch)),
+               .flaw = {"islands", "a node should try a lost peer again"},
+               .node = apart_.front(),
+               .at = since_,
+               .scope = {{metrics::Symptom::belief}, {apart_}, since_, now_}});
+  }
+
+ private:
+  static constexpr Duration kLastStretch = 30 * kSecond;
+  static constexpr Duration kToMerge = 5 * kMinute;
+
+  void look(Tick now) {
+    now_ = now;
+    apart_ = history_.islands_since(since_);
+  }
+
+  std::string why_not() const {
+    if (is_silent_at_rest_) return "even without faults, packets do not connect all idle nodes";
+    if (std::ranges::count(context_.found.findings, kMistaken, &metrics::Finding::figure) > 0)
+      return "membership has not converged";
+    if (history_.is_any_down() && history_.islands_since(0) == apart_)
+      return "only a node that is down had connected them";
+    if (std::ranges::all_of(apart_,
+                            [this](NodeId node) { return history_.lives().of(node).may_stay_outside; }))
+      return fmt::format("node {} has changed, and may stay outside", apart_.front());
+    return "";
+  }
+
+  Context context_;
+  const history::History& history_;
+  std::vector<NodeId> apart_;
+  Tick since_ = 0;
+  Tick now_ = 0;
+  bool is_silent_at_rest_ = false;
+};
+
+}  // namespace
+
+Kind islands() {
+  Figure figure = wished(
+      kIslands, "1 if packets no longer connect all servers after the faults, though they do without faults",
+      "traffic connects all nodes again", "The cluster stays split",
+      "this needs faults, and several servers with their own processes");
+  figure.is_optional = true;
+  return {.name = "islands",
+          .figures = {figure},
+          .applies =
+              [](const scenario::Scenario& scenario) {
+                return scenario.programs.server && !scenario::has_one_process(scenario) &&
+                       scenario.cluster.nodes > 1 && !scenario.faults.empty();
+              },
+          .make = make<Islands>,
+          .subject = "that packets pass"};
+}
+
+}  // namespace hearsay::checks

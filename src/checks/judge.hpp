@@ -1,0 +1,67 @@
+#pragma once
+
+// The one place that says whether a finding fails a run. Rounds, second runs, the minimizer and `try` all ask
+// it. It never reads the text of a finding.
+
+#include <cstdint>
+#include <initializer_list>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "history/excuses.hpp"
+#include "metrics/outcome.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::checks {
+
+/// The gravest comes first. `run` fails by the first three, and `try` only by the first.
+enum class Standing : std::uint8_t {
+  fails,
+  known,    ///< an entry of [[known]] accepts it
+  follows,  ///< a finding of the first two standings has caused it
+  excused,  ///< it lies in the scope of an excuse
+  allowed,  ///< the bound of an expectation allows so many
+  warns,
+};
+
+struct Ruling {
+  metrics::Finding finding;
+  const scenario::Figure* figure;  ///< that counts it
+  Standing standing;
+  std::string entry = {};  ///< the signature of the entry that accepts it
+};
+
+struct Rulings {
+  std::vector<Ruling> all;  ///< by the gravity of their figures, and then in the order in which they came
+
+  /// When failures had ended so many nodes that the cluster could not go on; kNever: they never did.
+  Tick fell_at = kNever;
+
+  /// The gravest standing; `warns` if there is no ruling.
+  Standing gravest() const;
+
+  bool has_new_failure() const { return gravest() == Standing::fails; }
+
+  /// The findings by which `run` fails. Causes come before what follows from them.
+  std::vector<metrics::Finding> failures() const;
+};
+
+/// Judges each finding that a figure counts. It takes the excused and the known ones out before it applies a
+/// bound. A figure without an expectation gets its default. Findings of several runs are judged run by run.
+Rulings judge(const scenario::Scenario& scenario, std::span<const metrics::Finding> findings,
+              std::span<const history::Excuse> excuses = {});
+
+/// What so many findings of a figure are, by the expectations of the scenario.
+Standing standing_of(std::uint64_t count, const scenario::Figure& figure, const scenario::Scenario& scenario);
+
+/// Judges all findings of an outcome; none if it is that of a model.
+Rulings judge(const scenario::Scenario& scenario, const metrics::Outcome& outcome);
+
+/// The findings that are failures by default, whatever a scenario allows or accepts.
+std::vector<metrics::Finding> mistakes_in(const metrics::Programs& found);
+
+/// The signature of the entry of [[known]] that accepts a finding; empty: none does.
+std::string entry_for(const metrics::Finding& finding, const scenario::Search& search);
+
+}  // namespace hearsay::checks

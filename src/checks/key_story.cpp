@@ -1,0 +1,164 @@
+#include "checks/key_story.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+
+namespace hearsay::checks {
+
+using history::Entries;
+
+namespace {
+
+/// Returns "nodes 1 and 2 serve 7".
+std::string who_serves(const std::vector<NodeId>& nodes, std::vector<Slot> values) {
+  for (Slot& each : values) ++each;
+  return fmt::format("{} serve{} {}", nodes_in_words(nodes), nodes.size() == 1 ? "s" : "",
+                     values.empty() ? "nothing" : fmt::format("{}", fmt::join(values, " and ")));
+}
+
+}  // namespace
+
+std::string KeyStory::deed(Slot write) const {
+  const history::Holdings::Write& own = holdings_.write(write);
+  return fmt::format("node {} {} at {}{}", own.node,
+                     own.deletes ? "deleted it" : fmt::format("wrote {}", write + 1), shown_time(own.asked),
+                     holdings_.is_acknowledged(write) ? "" : ", unacknowledged");
+}
+
+/// As a further sentence; empty if no fault hit the node since then.
+std::string KeyStory::what_hit(NodeId node, Tick since, std::set<Fate>& blamed) const {
+  const history::Outages& outages = history_.outages();
+  if (const auto* absence = outages.absence(node, since, true))
+    return ". " + capitalized(outages.text_of(*absence, fmt::format("node {}", node), blamed));
+  const std::string losses = outages.losses(node, history::Outages::Way::to, since, blamed);
+  return losses.empty() ? "" : ". " + losses;
+}
+
+metrics::Finding KeyStory::diverged(const std::map<std::vector<Slot>, std::vector<NodeId>>& by_values) const {
+  std::vector<std::string> parts;
+  std::set<Slot> told = {key_.writes.back()};
+  if (key_.writes.size() > 1) told.insert(*std::prev(key_.writes.end(), 2));
+  const std::vector<NodeId>* fewest = &by_values.begin()->second;
+  for (const auto& [values, nodes] : by_values) {
+    told.insert(values.begin(), values.end());
+    parts.push_back(who_serves(nodes, values));
+    if (nodes.size() < fewest->size()) fewest = &nodes;
+  }
+  std::vector<std::string> deeds;
+  deeds.reserve(told.size());
+  for (const Slot write : told) deeds.push_back(deed(write));
+  const Tick last = holdings_.write(key_.writes.back()).asked;
+  std::set<Fate> blamed;
+  return {.text = fmt::format("nodes differ in key {} at the end: {}. Of its writes, {}{}", name_,
+                              fmt::join(parts, "; "), fmt::join(deeds, "; "),
+                              what_hit(fewest->front(), last, blamed)),
+          .flaw = {"diverges", "all nodes should get every write, and choose the same one of two"},
+          .version = Version{key_.writes.back()} + 1,
+          .node = fewest->front(),
+          .at = last,
+          .blamed = blamed};
+}
+
+metrics::Finding KeyStory::unlike_owner(
+    const std::map<std::vector<Slot>, std::vector<NodeId>>& by_values) const {
+  const Slot last = key_.writes.back();
+  const history::Holdings::Write& write = holdings_.write(last);
+  const std::vector<Slot>& right = Entries::served(key_, write.node);
+  const auto& [wrong, nodes] =
+      *std::ranges::find_if(by_values, [&](const auto& each) { return each.first != right; });
+  std::set<Fate> blamed;
+  return {.text = fmt::format("key {} differs from its owner at the end: {}, but {}. As its last write, {}{}",
+                              name_, who_serves({write.node}, right), who_serves(nodes, wrong), deed(last),
+                              what_hit(nodes.front(), write.asked, blamed)),
+          .flaw = {"diverges", "each node should get every write and delete of an owner"},
+          .version = Version{last} + 1,
+          .node = nodes.front(),
+          .at = write.asked,
+          .blamed = blamed,
+          .mark = right.empty()   ? "a deleted key stays"
+                  : wrong.empty() ? "a key is missing"
+                                  : "an old value stays"};
+}
+
+/// The node that has served the value for longest brought it back, as far as reads show.
+std::string KeyStory::who_kept(Slot value, Slot write, std::set<Fate>& blamed) const {
+  const Tick written = holdings_.write(write).asked;
+  const auto serves_since = [&](NodeId node) {
+    const std::vector<Entries::Span>& spans = key_.spans[node];
+    Tick since = kNever;
+    for (auto span = spans.rbegin(); span != spans.rend() && std::ranges::binary_search(span->values, value);
+         ++span)
+      since = history_.entries().reads(node)[span->first].at;
+    return since;
+  };
+  const NodeId writer = holdings_.write(write).node;
+  if (serves_since(writer) <= written) return fmt::format("No read of node {} showed that change", writer);
+  std::vector<NodeId> keepers;
+  const std::vector<NodeId> nodes = history_.witnesses();
+  for (const NodeId node : nodes)
+    if (serves_since(node) <= written) keepers.push_back(node);
+  const NodeId first = keepers.empty() ? std::ranges::min(nodes, {}, serves_since) : keepers.front();
+  const std::string again =
+      serves_since(writer) == kNever || first == writer
+          ? ""
+          : fmt::format(", and node {} served it again at {}", writer, shown_time(serves_since(writer)));
+  const std::string kept =
+      keepers.empty()
+          ? fmt::format("Node {} served {} again at {}", first, value + 1, shown_time(serves_since(first)))
+          : fmt::format("{} kept {}", capitalized(nodes_in_words(keepers)), value + 1);
+  return kept + again + what_hit(first, written, blamed);
+}
+
+metrics::Finding KeyStory::came_back(Slot value, Slot write) const {
+  const history::Holdings::Write& later = holdings_.write(write);
+  std::set<Fate> blamed;
+  return {
+      .text = fmt::format("{} comes back: at the end, key {} is {} on all nodes. {}. Node {} served that at "
+                          "{}, and {} at {}. {}",
+                          later.deletes ? "a deleted key" : "an old value", name_, value + 1,
+                          capitalized(deed(value)), later.node,
+                          shown_time(history_.entries().shown_before(value, write)),
+                          later.deletes ? "deleted the key" : fmt::format("wrote {}", write + 1),
+                          shown_time(later.asked), who_kept(value, write, blamed)),
+      .flaw = later.deletes
+                  ? metrics::Flaw{"key-comes-back", "a node should remember a delete until all nodes have it"}
+                  : metrics::Flaw{"value-comes-back",
+                                  "a write should win over each value that its node has served"},
+      .version = Version{write} + 1,
+      .node = later.node,
+      .at = later.asked,
+      .blamed = blamed};
+}
+
+metrics::Finding KeyStory::ignored(const std::vector<Slot>& values, Slot write) const {
+  const history::Holdings::Write& own = holdings_.write(write);
+  return {.text = fmt::format("an owner undoes its own {}: {} for key {} at the end, though {}",
+                              own.deletes ? "delete" : "write", who_serves({own.node}, values), name_,
+                              deed(write)),
+          .flaw = {own.deletes ? "key-comes-back" : "value-comes-back",
+                   "an owner should serve the last write that it has acknowledged"},
+          .version = Version{write} + 1,
+          .node = own.node,
+          .at = own.asked};
+}
+
+metrics::Finding KeyStory::lost(Slot write) const {
+  const history::Holdings::Write& own = holdings_.write(write);
+  std::set<Fate> blamed;
+  return {.text = fmt::format(
+              "a write is lost: at the end, no node serves key {}, though {}, and no delete followed{}",
+              name_, deed(write), what_hit(own.node, own.asked, blamed)),
+          .flaw = {"write-lost", "a key should stay until a client deletes it"},
+          .version = Version{write} + 1,
+          .node = own.node,
+          .at = own.asked,
+          .blamed = blamed};
+}
+
+}  // namespace hearsay::checks

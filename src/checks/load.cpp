@@ -1,0 +1,82 @@
+// Counts what servers send under load. The scenario alone decides for how long, so the counts do not depend
+// on how soon a run could end.
+
+#include <algorithm>
+#include <string_view>
+
+#include "checks/check.hpp"
+#include "checks/traffic_count.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kPacketsOfLoad = "packets";
+constexpr std::string_view kBytesOfLoad = "bytes";
+constexpr std::string_view kConnectionsOfLoad = "connections";
+constexpr std::string_view kTimeOfLoad = "load_time";
+
+/// The length of the run, or five seconds after the last write if that is later.
+Tick end_of_load(const scenario::Scenario& scenario) {
+  const auto writes = static_cast<Tick>(scenario.publish.versions);
+  return std::max(scenario.run.length,
+                  writes == 0 ? 0 : (writes - 1) * scenario.publish.interval + 5 * kSecond);
+}
+
+class TrafficOfLoad final : public Check {
+ public:
+  explicit TrafficOfLoad(const Context& context) : end_(end_of_load(context.scenario)), count_(context) {}
+
+  void observe(const history::Record& record) override { count_.observe(record, kEver, end_); }
+
+  void conclude(metrics::Programs& found) const override {
+    found.measure(kPacketsOfLoad).add(count_.total(TrafficCount::kPackets));
+    found.measure(kBytesOfLoad).add(count_.total(TrafficCount::kBytes));
+    found.measure(kConnectionsOfLoad).add(count_.total(TrafficCount::kConnections));
+    found.measure(kTimeOfLoad).add(end_);
+  }
+
+  void finish(metrics::Programs& found) const override {
+    count_.measure_bursts(kPacketsOfLoad, TrafficCount::kPackets, found);
+    count_.measure_bursts(kBytesOfLoad, TrafficCount::kBytes, found);
+    count_.measure_bursts(kConnectionsOfLoad, TrafficCount::kConnections, found);
+  }
+
+ private:
+  Tick end_;
+  TrafficCount count_;
+};
+
+Figure figure_of_load(std::string_view name, std::string_view meaning, std::string_view plain, int rank) {
+  return {.name = name,
+          .meaning = meaning,
+          .plain = plain,
+          .total = Figure::Total::mean,
+          .zero = Figure::Zero::never,
+          .label = name,
+          .per = kTimeOfLoad,
+          .is_traffic = true,
+          .counted = name,
+          .rank = rank};
+}
+
+}  // namespace
+
+Kind load() {
+  return {
+      .name = "load",
+      .figures =
+          {figure_of_load(kPacketsOfLoad,
+                          "the datagrams and TCP packets that servers send under load: for \"length\" in "
+                          "[run], and at least until 5 s after the last write",
+                          "packets under load", 5),
+           figure_of_load(kBytesOfLoad, "the bytes of these packets, without headers", "bytes under load", 0),
+           figure_of_load(kConnectionsOfLoad,
+                          "the connections that servers try to open to each other in that time",
+                          "connections under load", 5),
+           {.name = kTimeOfLoad, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
+      .applies = scenario::never_rests,
+      .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
+      .make = make<TrafficOfLoad>};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,114 @@
+// The figures that Maelstrom prints, computed by its rules.
+
+#include <algorithm>
+#include <cstdint>
+#include <variant>
+#include <vector>
+
+#include "checks/check.hpp"
+#include "workload/generator.hpp"
+#include "workload/kinds.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+class MaelstromFigures final : public Check {
+ public:
+  explicit MaelstromFigures(const Context& context)
+      : context_(context), history_(context.history), is_final_(history_.nodes()) {}
+
+  void observe(const history::Record& record) override {
+    if (history::enters(record, history::Phase::end)) conclude_figures();
+    if (const auto* message = std::get_if<history::Message>(&record);
+        message != nullptr && message->what == history::Message::What::sent && message->at <= counts_until_ &&
+        history_.phase().phase != history::Phase::idle)
+      figures_.messages += message->to == kInitiator ? 2U : 1U;  // a service always answers
+    if (const auto* change = std::get_if<history::PhaseChange>(&record)) {
+      if (change->phase == history::Phase::done) counts_until_ = change->at + workload::kMaelstromWaits;
+      has_last_read_ |= change->phase == history::Phase::read;
+    }
+    if (const auto* operation = std::get_if<history::Operation>(&record)) count(*operation);
+    if (const auto* sample = std::get_if<history::Sample>(&record);
+        sample != nullptr && sample->purpose != history::Purpose::probe)
+      note(*sample);
+  }
+
+ private:
+  /// In Maelstrom each client has a last read. Here one read of each node stands for those of its clients.
+  void conclude_figures() const {
+    metrics::MaelstromFigures& figures = context_.found.maelstrom = figures_;
+    for (std::uint32_t client = 0; has_last_read_ && client < workload::clients_of(context_.scenario);
+         ++client) {
+      ++figures.operations;
+      if (is_final_[client % history_.nodes()]) ++figures.answered;
+    }
+    if (!workload::kind_of(context_.scenario).is_sum()) add_latencies(figures);
+  }
+
+  struct Value {
+    Tick shown = kNever;  // when a read first showed it
+    Tick missed = 0;      // when the last read that missed it was sent
+  };
+
+  void count(const history::Operation& operation) {
+    using Result = history::Operation::Result;
+    if (operation.purpose != history::Purpose::load) return;
+    if (operation.result == Result::open) ++figures_.operations;
+    if (operation.result == Result::ok && operation.completed - operation.invoked <= workload::kClientWaits)
+      ++figures_.answered;
+  }
+
+  void note(const history::Sample& sample) {
+    if (sample.purpose == history::Purpose::last && !sample.is_late) is_final_[sample.node] = true;
+    values_.resize(history_.holdings().versions());
+    std::vector<bool> is_shown(values_.size());
+    for (const Slot slot : sample.versions) is_shown[slot] = true;
+    for (Slot slot = 0; slot < values_.size(); ++slot)
+      if (Value& value = values_[slot]; is_shown[slot])
+        value.shown = std::min(value.shown, sample.at);
+      else
+        value.missed = std::max(value.missed, sample.asked);
+  }
+
+  /// By the rule of Jepsen's checker "set-full". The latency runs from when a value is first known to exist
+  /// until the last read that missed it was sent. So it depends on how often clients read, and it is shorter
+  /// than the time until the last node has the value.
+  void add_latencies(metrics::MaelstromFigures& figures) const {
+    const history::Holdings& holdings = history_.holdings();
+    std::vector<NodeId> nodes = history_.witnesses();
+    std::erase_if(nodes, [&](NodeId node) { return !holdings.holder(node).shows_all; });
+    std::vector<Duration> latencies;
+    for (Slot slot = 0; slot < holdings.versions() && !nodes.empty(); ++slot) {
+      if (!holdings.is_acknowledged(slot)) continue;
+      const Value value = slot < values_.size() ? values_[slot] : Value();
+      const Tick known = std::min(value.shown, holdings.write(slot).acknowledged);
+      if (holdings.lack_of(slot, nodes).sure.empty())
+        latencies.push_back(std::max<Duration>(value.missed - known, 0) / kMillisecond * kMillisecond);
+      else
+        ++figures.lost;
+    }
+    if (latencies.empty()) return;
+    std::ranges::sort(latencies);
+    figures.stable = latencies.size();
+    figures.stale = static_cast<std::uint64_t>(latencies.end() - std::ranges::upper_bound(latencies, 0));
+    const auto percentile = [&](std::size_t percent) { return latencies[latencies.size() * percent / 100]; };
+    figures.median = percentile(50);
+    figures.p95 = percentile(95);
+    figures.p99 = percentile(99);
+    figures.max = latencies.back();
+  }
+
+  Context context_;
+  const history::History& history_;
+  metrics::MaelstromFigures figures_;
+  Tick counts_until_ = kNever;
+  bool has_last_read_ = false;
+  std::vector<bool> is_final_;  // by node
+  std::vector<Value> values_;   // by slot
+};
+
+}  // namespace
+
+Kind maelstrom() { return {.name = "maelstrom", .make = make<MaelstromFigures>}; }
+
+}  // namespace hearsay::checks

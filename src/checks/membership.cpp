@@ -1,0 +1,236 @@
+// In the end, nodes must believe alive exactly those that are.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "checks/beliefs.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kWatched = "watched";
+
+bool tells_only_news(const scenario::Scenario& scenario) {
+  return std::ranges::any_of(scenario::servers_in(scenario.programs), [](const scenario::Server* each) {
+    return each->members && each->members->every == 0;
+  });
+}
+
+class Membership final : public Check {
+ public:
+  explicit Membership(const Context& context)
+      : context_(context),
+        beliefs_(context.history.nodes(), tells_only_news(context.scenario),
+                 scenario::has_partial_views(context.scenario)) {
+    for (NodeId node = 0; node < context.history.nodes(); ++node)
+      if (!context.history.duties(node).tells_members) beliefs_.set_silent(node);
+    beliefs_.set_poll_period(scenario::period_of_members(context.scenario));
+  }
+
+  void observe(const history::Record& record) override {
+    if (const auto* step = std::get_if<history::Step>(&record)) beliefs_.look(step->at);
+    if (const auto* message = std::get_if<history::Message>(&record);
+        message != nullptr && message->what == history::Message::What::delivered)
+      beliefs_.passed(message->from, message->to, message->at);
+    if (const auto* belief = std::get_if<history::Belief>(&record)) note(*belief);
+    if (const auto* own = std::get_if<history::SelfBelief>(&record))
+      beliefs_.believes_itself(own->node, own->is_alive, own->at);
+    if (const auto* ghost = std::get_if<history::Ghost>(&record)) {
+      std::erase_if(ghosts_, [&](const history::Ghost& each) {
+        return each.node == ghost->node && each.identity == ghost->identity;
+      });
+      if (ghost->is_alive) ghosts_.push_back(*ghost);
+    }
+    if (const auto* link = std::get_if<history::LinkChange>(&record);
+        link != nullptr && is_member(link->one) && is_member(link->other))
+      beliefs_.set_cut(link->one, link->other, link->is_cut, link->at);
+    if (const auto* change = std::get_if<history::NodeChange>(&record);
+        change != nullptr && is_member(change->node))
+      note(*change);
+    if (history::enters(record, history::Phase::load)) begin();
+    if (const auto* silence = std::get_if<history::Silence>(&record);
+        silence != nullptr && silence->about == history::Silence::About::members)
+      mute_.push_back(silence->node);
+  }
+
+  Tick settles() const override { return ghosts_.empty() ? beliefs_.settles() : kNever; }
+
+  void conclude(metrics::Programs& found) const override {
+    const history::PhaseChange& end = context_.history.phase();
+    beliefs_.conclude(context_.history.outages(), mute_, end.at, found, end.calm_since);
+    add_ghosts(end.at, found);
+    if (!found.has_fallen && are_all_members_down())
+      found.cannot_judge(kMistaken, "no node is up at the end");
+    found.measure(kWatched).add(std::min(end.at, scenario::last_deadline(context_.scenario)));
+  }
+
+ private:
+  bool is_member(NodeId node) const { return context_.history.duties(node).is_member; }
+
+  /// A single member can be wrong about nobody, so it does not count.
+  bool are_all_members_down() const {
+    NodeId members = 0;
+    for (NodeId node = 0; node < context_.history.nodes(); ++node) {
+      if (is_member(node) && context_.history.is_up(node)) return false;
+      members += is_member(node) ? 1 : 0;
+    }
+    return members > 1;
+  }
+
+  /// An earlier identity that is still believed alive is a dead member.
+  void add_ghosts(Tick end, metrics::Programs& found) const {
+    std::set<NodeId> told;
+    for (const history::Ghost& ghost : ghosts_)
+      if (context_.history.is_up(ghost.node) && std::ranges::count(mute_, ghost.node) == 0 &&
+          told.insert(ghost.about).second)
+        found.add(kMistaken,
+                  {.text = fmt::format("an earlier identity never expires: node {} has a new one, and at {} "
+                                       "node {} still marks {} as alive",
+                                       ghost.about, shown_time(end), ghost.node, shown(ghost.identity)),
+                   .flaw = kNeverSeenDead,
+                   .node = ghost.node,
+                   .at = ghost.at,
+                   .scope = {{metrics::Symptom::belief}, {{ghost.about}, {ghost.node}}},
+                   .mark = "an earlier identity"});
+  }
+
+  /// Whether no fault but steps of clocks begins until then. Any other might cause a false death, too.
+  bool are_only_steps_until(Tick end) const {
+    return std::ranges::all_of(context_.scenario.faults, [end](const scenario::Fault& each) {
+      return each.effect == scenario::Effect::steps || each.effect == scenario::Effect::settles ||
+             (each.spread ? each.spread->earliest : each.window).at > end;
+    });
+  }
+
+  void begin() {
+    for (NodeId node = 0; node < context_.history.nodes(); ++node)
+      if (!context_.history.lives().of(node).has_joined || !is_member(node)) beliefs_.set_absent(node);
+    beliefs_.begin();
+  }
+
+  void note(const history::Belief& belief) {
+    if (belief.is_outdated) return beliefs_.lacks_new_life(belief.node, belief.about, belief.at);
+    const std::int64_t before = beliefs_.false_deaths();
+    beliefs_.believes(belief.node, belief.about, belief.is_alive, belief.at);
+    if (beliefs_.false_deaths() > before &&
+        context_.history.disturbances().is_sound_since(belief.at - kMinute))
+      context_.found.measure(kLateFalseDeaths).add(1);
+  }
+
+  void note(const history::NodeChange& change) {
+    using What = history::NodeChange::What;
+    if (change.what == What::starts && context_.history.has_begun())
+      beliefs_.restarted(change.node, change.at);
+    if (change.what == What::ready) beliefs_.ready(change.node, change.at);
+    if (change.what == What::leaves) beliefs_.leaves(change.node, change.at);
+    if (change.what == What::stepped && are_only_steps_until(change.at + Beliefs::kAfterStep))
+      beliefs_.stepped(change.node, change.at);
+    if (change.goes_down()) beliefs_.went_down(change.node, change.at);
+    if (change.ending && context_.history.has_begun()) beliefs_.ended_by_itself(change.node, change.at);
+    if (change.what == What::paused || change.what == What::resumed)
+      beliefs_.set_paused(change.node, change.what == What::paused, change.at);
+  }
+
+  Context context_;
+  Beliefs beliefs_;
+  std::vector<NodeId> mute_;
+  std::vector<history::Ghost> ghosts_;
+};
+
+}  // namespace
+
+Kind membership() {
+  using Story = Figure::Story;
+  const auto wait = [](Figure figure) {
+    figure.unit = Figure::Unit::time;
+    figure.total = Figure::Total::greatest;
+    figure.zero = Figure::Zero::never;
+    figure.story = Story::members;
+    figure.label = figure.name;
+    figure.rank = 1;
+    figure.precision = scenario::period_of_members;
+    return figure;
+  };
+  return {
+      .name = "membership",
+      .figures =
+          {wait({.name = kDetection,
+                 .meaning = "the longest time from a kill until all live nodes mark that node as dead",
+                 .plain = "failure detection time",
+                 .title = "The slowest failure detection",
+                 .in_row = "failure detected",
+                 .each = "kill",
+                 .none = "no node was killed",
+                 .censored = "the node restarted before all had marked it as dead"}),
+           wait({.name = kMerge,
+                 .meaning = "the longest time from the end of a partition or a restart until all live nodes "
+                            "mark each other as alive",
+                 .plain = "convergence time",
+                 .title = "The slowest convergence",
+                 .in_row = "membership converged",
+                 .each = "fault",
+                 .none = "no partition healed, and no node came back",
+                 .censored = "the next fault came before membership converged",
+                 .includes_start = true}),
+           {.name = kFalseDeaths,
+            .meaning = "false positives: how often a node marked a live, reachable node as dead",
+            .plain = "false positives",
+            .zero = Figure::Zero::without_faults,
+            .story = Story::members,
+            .title = "The first false positive",
+            .label = "false deaths",
+            .in_row = "false positive",
+            .per = kWatched},
+           {.name = kMistaken,
+            .meaning = "nodes that others wrongly mark as dead or alive, at the end of the run or repeatedly",
+            .plain = "membership converges",
+            .gravity = 3,
+            .may_mend = true,
+            .story = Story::members,
+            .title = "Node {node} has the wrong membership",
+            .state = Figure::State::seen},
+           {.name = kReturns,
+            .meaning = "how often a node marked a dead node as alive again after it had marked it as dead",
+            .plain = "dead nodes marked alive again",
+            .zero = Figure::Zero::never,
+            .story = Story::members},
+           wait({.name = kJoining,
+                 .meaning = "the longest time from the start of a late node until all live nodes know it",
+                 .plain = "join time",
+                 .title = "The slowest join",
+                 .in_row = "node joined",
+                 .each = "join",
+                 .none = "no node joined late",
+                 .censored = "the new node went down before all knew it",
+                 .includes_start = true}),
+           {.name = kUnnoticedPause,
+            .meaning = "the longest time from the start of a pause until a node marks the paused one as "
+                       "dead, or until the pause ends",
+            .plain = "time to notice a paused node",
+            .unit = Figure::Unit::time,
+            .total = Figure::Total::greatest,
+            .zero = Figure::Zero::never,
+            .story = Story::members,
+            .each = "pause",
+            .none = "no node was paused",
+            .precision = scenario::period_of_members,
+            .harmless = Figure::Cause::short_pause,
+            .net = kUnnoticedLongPause},
+           {.name = kDeaths, .meaning = "", .zero = Figure::Zero::never},
+           {.name = kWatched, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
+      .applies = scenario::has_members,
+      .needs = "this needs a server with \"members\" in [nodes]",
+      .make = make<Membership>,
+      .subject = "who is believed alive",
+      .request = "members"};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,47 @@
+// Warns if a read lacks a version that an earlier read of the same node showed.
+
+#include <fmt/format.h>
+
+#include <optional>
+#include <variant>
+
+#include "base/shown.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+class Monotonic final : public Check {
+ public:
+  explicit Monotonic(const Context& context) : history_(context.history) {}
+
+  void observe(const history::Record& record) override {
+    const history::Holdings& holdings = history_.holdings();
+    const auto* sample = std::get_if<history::Sample>(&record);
+    const std::optional<Slot> lost = holdings.change().lost;
+    if (sample == nullptr || !sample->follows || !lost || first_) return;
+    first_ = {
+        .text = fmt::format("reads go backwards: node {} served the value {} at {}, but not at {}",
+                            sample->node, holdings.write(*lost).value,
+                            shown_time(holdings.trail(*lost, sample->node).kept), shown_time(sample->at)),
+        .flaw = kReadsGoBack,
+        .version = Version{*lost} + 1,
+        .node = sample->node,
+        .at = sample->at};
+  }
+
+  void conclude(metrics::Programs& found) const override {
+    if (first_) found.add(kWarning, *first_);
+  }
+
+ private:
+  const history::History& history_;
+  std::optional<metrics::Finding> first_;
+};
+
+}  // namespace
+
+Kind monotonic() { return {.name = "monotonic", .make = make<Monotonic>}; }
+
+}  // namespace hearsay::checks

@@ -1,0 +1,211 @@
+#include "checks/new_writes.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "base/shown.hpp"
+#include "base/units.hpp"
+#include "checks/flaws.hpp"
+#include "checks/judge.hpp"
+#include "checks/kinds.hpp"
+#include "checks/shortfall.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+/// In a map, a write may also lose against an older one.
+std::vector<metrics::Symptom> symptoms_of_a_miss(const scenario::Scenario& scenario) {
+  if (scenario::is_map(scenario)) return {metrics::Symptom::lack, metrics::Symptom::order};
+  return {metrics::Symptom::lack};
+}
+
+class NewWrites final : public Check {
+ public:
+  explicit NewWrites(const Context& context)
+      : scenario_(context.scenario), history_(context.history), arrivals_(history_.arrivals()) {}
+
+  void observe(const history::Record& record) override {
+    if (const auto* calm = std::get_if<history::CalmWrites>(&record)) calm_ = *calm;
+    if (const auto* wait = std::get_if<history::ArrivalWait>(&record)) began_ = std::min(began_, wait->at);
+    if (const auto* step = std::get_if<history::Step>(&record)) now_ = step->at;
+  }
+
+  void finish(metrics::Programs& found) const override {
+    if (found.cut_short) return found.cannot_judge(kUndelivered, why_cut_short(found));
+    if (!scenario_.programs.server) return judge_versions(found);
+    if (!arrivals_.wait()) return found.cannot_judge(kUndelivered, "clients did not wait for new writes");
+    const Shortfall shortfall = shortfall_of(scenario_, arrivals_, calm_);
+    if (!shortfall.wrong.empty() && !scenario_.faults.empty() && !calm_)
+      return found.cannot_judge(kUndelivered, "this run was not compared with one without faults");
+    std::map<NodeId, std::vector<NodeId>> readers;
+    for (const auto& [writer, reader] : shortfall.wrong) readers[writer].push_back(reader);
+    for (const auto& [writer, its_readers] : readers)
+      found.add(kUndelivered, finding_of(writer, its_readers));
+    if (readers.empty() && shortfall.lower && calm_ && arrivals_.wait()->needs_all)
+      found.add(kWarning, warning_of(*shortfall.lower));
+    if (!readers.empty() && scenario_.programs.haste.is_in_search) warn_beside_known_loss(found);
+    for (const NodeId node : shortfall.cut_off)
+      found.cannot_judge(
+          kUndelivered,
+          fmt::format("node {} is cut off from new writes, but few of them arrive even without faults",
+                      node));
+    note_gaps(found);
+  }
+
+ private:
+  void note_gaps(metrics::Programs& found) const {
+    for (NodeId node = 0; node < history_.nodes(); ++node)
+      if (history_.is_up(node) && !arrivals_.wait().value().nodes.contains(node))
+        found.cannot_judge(kUndelivered,
+                           fmt::format("node {} has a tolerated failure or another finding", node));
+      else if (arrivals_.misses_from(node) && !arrivals_.has_share(node))
+        found.cannot_judge(kUndelivered, fmt::format("node {} took too few new writes", node));
+    if (arrivals_.shares().received.empty())
+      found.cannot_judge(kUndelivered, "no node showed a new write of another one");
+  }
+
+  /// In a search, an entry of [[known]] for a lost version accepts our findings, but must not hide them.
+  void warn_beside_known_loss(metrics::Programs& found) const {
+    const Rulings rulings = judge(scenario_, found.findings, history_.excuses().all());
+    const auto hidden = std::ranges::find_if(rulings.all, [](const Ruling& each) {
+      return each.figure->name == kUndelivered && each.standing == Standing::follows && each.entry.empty();
+    });
+    if (hidden != rulings.all.end() && !rulings.has_new_failure()) found.add(kWarning, hidden->finding);
+  }
+
+  /// Any node may have had to pass the writes on, so the excuse of any node applies.
+  metrics::Scope scope() const {
+    metrics::Scope made = {symptoms_of_a_miss(scenario_), {{kInitiator}}, began_, now_, true};
+    if (history_.is_any_down() &&
+        !history_.islands_since(began_).empty())  // The dead node may have been a relay.
+      made.symptoms.push_back(metrics::Symptom::refusal);
+    return made;
+  }
+
+  metrics::Finding warning_of(const Shortfall::LowerShare& lower) const {
+    const history::Share& now = lower.now;
+    const std::string share = rounded_share(now.value);
+    return {
+        .text = fmt::format(
+            "fewer new writes arrive after the faults: from {} to {}, {}. Without faults, that is {}",
+            shown_time(began_), shown_time(now_),
+            lower.is_of_reader
+                ? fmt::format("node {} showed {} of the writes of an average other node", now.node, share)
+                : fmt::format("an average other node showed {} of the writes of node {}", share, now.node),
+            rounded_share(lower.without_faults)),
+        .flaw = kFewerArrive,
+        .node = now.node,
+        .scope = scope()};
+  }
+
+  metrics::Finding finding_of(NodeId writer, const std::vector<NodeId>& readers) const {
+    std::uint32_t most = 0;
+    for (const NodeId reader : readers) most = std::max(most, arrivals_.shown(writer, reader));
+    metrics::Finding finding = {
+        .text = fmt::format(
+            "new writes do not arrive: node {} acknowledged {} from {} to {}, while no fault acted, "
+            "and {} showed {} of them{}",
+            writer, shown_count(arrivals_.taken(writer), "write"), shown_time(began_), shown_time(now_),
+            nodes_in_words(readers),
+            most == 0 ? "none" : fmt::format("{} {}", readers.size() == 1 ? "only" : "at most", most),
+            !calm_             ? ""
+            : calm_->loses_any ? ". Without faults, clearly more arrive"
+                               : ". Without faults, they arrive"),
+        .flaw = kNeverDelivers,
+        .node = writer,
+        .scope = scope()};
+    // If lost versions fail, or are known, a node that lacks them has this failure already.
+    finding.part_of.emplace(kMissing, readers.front());
+    return calm_ ? finding : without_faults(finding);
+  }
+
+  /// Releases before 0.7 named this by a lost version.
+  static metrics::Finding without_faults(metrics::Finding finding) {
+    finding.old_signatures = {"lost-version", "lost-version, without faults"};
+    finding.needs_a_fault = false;
+    return finding;
+  }
+
+  /// Nobody reads a Maelstrom program after its last read. So only a run without faults is judged, by its
+  /// versions.
+  void judge_versions(metrics::Programs& found) const {
+    constexpr std::uint32_t kSeveral = 5;
+    const history::Holdings& holdings = history_.holdings();
+    if (!scenario_.faults.empty() || history_.witnesses().size() < 2)
+      return found.cannot_judge(kUndelivered,
+                                "for a Maelstrom program, this needs several nodes and no faults");
+    std::map<NodeId, std::uint32_t> taken;
+    std::set<NodeId> heard;
+    for (Slot slot = 0; slot < holdings.versions(); ++slot) {
+      const NodeId writer = holdings.write(slot).node;
+      taken[writer] += holdings.is_acknowledged(slot) ? 1U : 0U;
+      for (NodeId node = 0; node < holdings.nodes(); ++node)
+        if (node != writer && holdings.trail(slot, node).seen != kNever) heard.insert(writer);
+    }
+    for (const auto& [writer, count] : taken)
+      if (count < kSeveral && !heard.contains(writer))
+        found.cannot_judge(kUndelivered, fmt::format("node {} took too few writes", writer));
+      else if (!heard.contains(writer))
+        found.add(kUndelivered,
+                  without_faults(
+                      {.text = fmt::format("node {} acknowledged {}, and no other node shows any of them",
+                                           writer, shown_count(count, "write")),
+                       .flaw = kNeverDelivers,
+                       .node = writer}));
+  }
+
+  const scenario::Scenario& scenario_;
+  const history::History& history_;
+  const history::Arrivals& arrivals_;
+  std::optional<history::CalmWrites> calm_;
+  Tick began_ = kNever;
+  Tick now_ = 0;
+};
+
+}  // namespace
+
+std::set<NodeId> nodes_to_await(const Context& context) {
+  const history::History& history = context.history;
+  std::set<NodeId> nodes;
+  for (NodeId node = 0; node < history.nodes(); ++node)
+    if (history.is_up(node)) nodes.insert(node);
+  for (const metrics::Finding& finding : context.found.findings) {
+    const metrics::Scope& scope = finding.scope;
+    if (scope.symptoms.front() == metrics::Symptom::belief || finding.flaw.kind == kReadUnanswered.kind)
+      nodes.erase(scope.sides.empty() ? finding.node : scope.sides.front().front());
+  }
+  // Most programs survive a damaged datagram. If writes then do not arrive, a control run tests that excuse.
+  using Cause = history::Excuse::Cause;
+  for (const history::Excuse& excuse : history.excuses().all())
+    if (excuse.until == kNever && excuse.cause != Cause::damage &&
+        (excuse.cause != Cause::lost_data || !promises_delivery(context.scenario)) &&
+        excuse.explains(symptoms_of_a_miss(context.scenario).back())) {
+      if (!excuse.node) return {};
+      nodes.erase(*excuse.node);
+    }
+  return nodes;
+}
+
+Kind new_writes() {
+  return {.name = "new writes",
+          .figures = {{.name = kUndelivered,
+                       .meaning = "nodes whose new writes do not arrive after the faults; try fails on them",
+                       .plain = "new writes arrive after the faults",
+                       .zero = Figure::Zero::wished,
+                       .may_mend = true,
+                       .title = "New writes of node {node} do not arrive",
+                       .none = "this needs \"write\" and \"read\" in [nodes], and writes",
+                       .is_optional = true}},
+          .applies =
+              [](const scenario::Scenario& scenario) {
+                return scenario::has_last_writes(scenario) &&
+                       (scenario.programs.server || expectation_on(kUndelivered, scenario) != nullptr);
+              },
+          .make = make<NewWrites>,
+          .subject = "that new writes arrive",
+          .request = "read"};
+}
+
+}  // namespace hearsay::checks

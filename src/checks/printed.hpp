@@ -1,0 +1,27 @@
+#pragma once
+
+#include <optional>
+#include <string_view>
+#include <variant>
+
+#include "checks/detector_report.hpp"
+#include "checks/trace.hpp"
+#include "history/record.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::checks {
+
+/// Whether a line may be the first of a detector's report, or of a panic.
+inline bool begins_trace(std::string_view line) { return may_begin_report(line) || begins_panic(line); }
+
+/// Returns the line of a record if it may belong to a trace. For a server, the host knows which thread wrote
+/// it. Other programs have only their log.
+inline std::optional<history::Printed> printed_in(const history::Record& record,
+                                                  const scenario::Scenario& scenario) {
+  if (const auto* printed = std::get_if<history::Printed>(&record)) return *printed;
+  if (const auto* line = std::get_if<history::LogLine>(&record); line != nullptr && !scenario.programs.server)
+    return history::Printed{line->at, line->node, line->text};
+  return {};
+}
+
+}  // namespace hearsay::checks

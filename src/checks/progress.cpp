@@ -1,0 +1,134 @@
+// Healthy nodes get news while another one is frozen.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kStalled = "stalled";
+
+class Progress final : public Check {
+ public:
+  explicit Progress(const Context& context) : history_(context.history), holdings_(history_.holdings()) {}
+
+  void observe(const history::Record& record) override {
+    if (const auto* calm = std::get_if<history::Calm>(&record); calm != nullptr && calm->has_writes)
+      spread_ = calm->loses_writes ? kNever : calm->spread;
+    const auto* change = std::get_if<history::NodeChange>(&record);
+    if (change != nullptr && change->what == history::NodeChange::What::paused)
+      paused_[change->node] = {change->node, change->at, holdings_.versions()};
+    if (change != nullptr && change->what == history::NodeChange::What::resumed &&
+        paused_.contains(change->node)) {
+      Pause& pause = pauses_.emplace_back(paused_.extract(change->node).mapped());
+      pause.until = change->at;
+      pause.end = holdings_.versions();
+    }
+    if (history::enters(record, history::Phase::end))
+      for (const Pause& pause : pauses_) look_at(pause);
+  }
+
+  bool is_in_doubt() const override { return longest_.length >= kLong && !spread_; }
+
+  /// Slow is not wrong.
+  void finish(metrics::Programs& found) const override {
+    if (std::ranges::none_of(pauses_, [](const Pause& each) { return each.until - each.from >= kLong; }))
+      return found.cannot_judge(kStalled, "no pause lasted 15s");
+    if (!has_news_to_wait_for_)
+      return found.cannot_judge(kStalled,
+                                "no healthy node took a write 15s or more before the end of a pause");
+    if (longest_.length < kLong || !spread_ || *spread_ > longest_.length / 2) return;
+    found.add(
+        kStalled,
+        {.text = fmt::format("while node {} is frozen, healthy node {} gets no update for {}: version {} was "
+                             "written at healthy node {} at {}. Without faults, it takes at most {}",
+                             longest_.frozen, longest_.node, shown_time(longest_.length), longest_.slot + 1,
+                             holdings_.write(longest_.slot).node,
+                             shown_time(holdings_.write(longest_.slot).asked), shown_time(*spread_)),
+         .flaw = {"waits-for-frozen", "a node should not wait for one peer before it talks to the others"},
+         .version = Version{longest_.slot} + 1,
+         .node = longest_.node,
+         .at = holdings_.write(longest_.slot).asked});
+  }
+
+ private:
+  static constexpr Duration kLong = 15 * kSecond;
+
+  struct Pause {
+    NodeId node;
+    Tick from;
+    Slot first;  // of the writes during it
+    Tick until = kNever;
+    Slot end = 0;
+  };
+
+  /// From a write until a node showed it, or any later one.
+  struct Stall {
+    Duration length = 0;
+    NodeId frozen = 0;
+    NodeId node = 0;
+    Slot slot = 0;
+  };
+
+  void look_at(const Pause& pause) {
+    if (pause.until - pause.from < kLong) return;
+    const auto is_healthy = [&](NodeId node) {
+      const history::Outages::Absence* absence = history_.outages().absence(node, pause.from, true);
+      return absence == nullptr || absence->from >= pause.until;
+    };
+    for (NodeId node = 0; node < holdings_.nodes(); ++node) {
+      Tick news = kNever;  // the earliest time at which the node may have had one of the later writes
+      for (Slot slot = pause.end; is_healthy(node) && slot-- > pause.first;) {
+        const history::Holdings::Write& write = holdings_.write(slot);
+        const history::Holdings::Trail& trail = holdings_.trail(slot, node);
+        if (write.node == node || !is_healthy(write.node) || !holdings_.is_acknowledged(slot) ||
+            trail.seen == kNever)
+          continue;
+        has_news_to_wait_for_ |= pause.until - write.acknowledged >= kLong;
+        news = std::min({news, trail.unseen, pause.until});
+        if (news - write.acknowledged > longest_.length)
+          longest_ = {news - write.acknowledged, pause.node, node, slot};
+      }
+    }
+  }
+
+  const history::History& history_;
+  const history::Holdings& holdings_;
+  std::map<NodeId, Pause> paused_;
+  std::vector<Pause> pauses_;
+  Stall longest_;
+  bool has_news_to_wait_for_ = false;
+  std::optional<Duration> spread_;  // without faults
+};
+
+/// Another fault might be the reason.
+bool only_pauses(const scenario::Scenario& scenario) {
+  return scenario.programs.server && scenario.publish.versions > 0 && !scenario.faults.empty() &&
+         std::ranges::all_of(scenario.faults, [](const scenario::Fault& fault) {
+           return fault.effect == scenario::Effect::pauses;
+         });
+}
+
+}  // namespace
+
+Kind progress() {
+  return {.name = "progress",
+          .figures = {wished(kStalled, "1 if a healthy server gets no updates while another one is paused",
+                             "a paused node blocks no other", "Node {node} waits for a paused node",
+                             "this needs a server with writes, and pauses as its only faults")},
+          .applies = only_pauses,
+          .make = make<Progress>,
+          .subject = "news beside a frozen node"};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,88 @@
+// Under a restart policy, an exit is no crash. But in the end a node must stay up.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+class Restarts final : public Check {
+ public:
+  explicit Restarts(const Context& context) : context_(context), history_(context.history) {}
+
+  void observe(const history::Record& record) override {
+    const auto* const exit = std::get_if<history::NodeChange>(&record);
+    if (exit != nullptr && exit->is_killed() && !exit->is_supervised_exit()) exits_.erase(exit->node);
+    if (exit == nullptr || !exit->is_supervised_exit() || !history_.has_begun()) return;
+    if (exit->is_restarted) exits_[exit->node].push_back(*exit);
+    if ((exit->is_restarted || history_.duties(exit->node).is_member) && !std::exchange(has_warned_, true))
+      context_.found.add(
+          kWarning, {.text = fmt::format("node {} {} at {}, which its restart policy allows{}", exit->node,
+                                         exit->ending.value().words, shown_time(exit->at), exit->last_words),
+                     .flaw = {"exits", "a node should keep running"},
+                     .node = exit->node,
+                     .at = exit->at,
+                     .scope = {{metrics::Symptom::exit}}});
+  }
+
+  Tick settles() const override {
+    Tick latest = 0;
+    for (const auto& [node, exits] : exits_) latest = std::max(latest, may_exit_until(exits));
+    return latest;
+  }
+
+  void conclude(metrics::Programs& found) const override {
+    constexpr std::ptrdiff_t kAgainAndAgain = 3;
+    const history::PhaseChange& end = history_.phase();
+    for (const auto& [node, exits] : exits_) {
+      const auto count =
+          std::ranges::count_if(exits, [&](const auto& each) { return each.at > end.calm_since; });
+      if (count < kAgainAndAgain || may_exit_until(exits) <= end.at) continue;
+      const history::NodeChange& last = exits.back();
+      found.add(
+          kCrashes,
+          {.text = fmt::format(
+               "node {} exits again and again: {} times since the faults ended. It last {} at {}{}", node,
+               count, last.ending.value().words, shown_time(last.at), last.last_words),
+           .flaw = {"restart-loop", "a node that is started again should stay up once the faults are over"},
+           .node = node,
+           .at = last.at,
+           .log = last.log,
+           .scope = {{metrics::Symptom::exit, metrics::Symptom::failed_start}},
+           .mark = last.ending.value().words,
+           .takes_out = node});
+    }
+  }
+
+ private:
+  /// A node has left a loop when it has stayed up far longer than between its last two exits.
+  static Tick may_exit_until(const std::vector<history::NodeChange>& exits) {
+    return exits.size() < 2 ? 0 : exits.back().at + 3 * (exits.back().at - exits[exits.size() - 2].at);
+  }
+
+  Context context_;
+  const history::History& history_;
+  std::map<NodeId, std::vector<history::NodeChange>> exits_;  // since a fault last took the node down
+  bool has_warned_ = false;
+};
+
+}  // namespace
+
+Kind restarts() {
+  return {
+      .name = "restarts",
+      .applies =
+          [](const scenario::Scenario& scenario) { return scenario::has_restart_policy(scenario.programs); },
+      .make = make<Restarts>};
+}
+
+}  // namespace hearsay::checks

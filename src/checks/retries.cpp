@@ -1,0 +1,76 @@
+// Warns of retries that never end. It looks at the second half of a quiet time, when all nodes have long had
+// everything. Heartbeats and anti-entropy then repeat a few messages on each link, or none exactly. A node
+// whose retries never end repeats many.
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <unordered_map>
+#include <utility>
+#include <variant>
+
+#include "base/shown.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+#include "checks/judge.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+class Retries final : public Check {
+ public:
+  explicit Retries(const Context& context) : context_(context), history_(context.history) {}
+
+  void observe(const history::Record& record) override {
+    constexpr Duration kLeastQuiet = 10 * kSecond;
+    const history::PhaseChange& phase = history_.phase();
+    const auto* message = std::get_if<history::Message>(&record);
+    if (message == nullptr || message->body == nullptr || phase.until == kNever) return;
+    quiet_ = phase.until - phase.at;
+    if (quiet_ < kLeastQuiet || message->at <= phase.until - quiet_ / 2 || !history_.is_up(message->to) ||
+        message->body->contains("in_reply_to"))
+      return;
+    nlohmann::json body = *message->body;
+    if (body.is_object()) body.erase("msg_id");  // a retry may have a new one
+    Link& link = links_[{message->from, message->to}];
+    if (++link.times[std::hash<nlohmann::json>()(body)] == kTimes) ++link.repeated;
+  }
+
+  /// A program that fails may have a reason to go on.
+  void conclude(metrics::Programs& found) const override {
+    const auto link =
+        std::ranges::find_if(links_, [](const auto& each) { return each.second.repeated >= kMany; });
+    if (link == links_.end() || judge(context_.scenario, found.findings).has_new_failure()) return;
+    const auto [from, to] = link->first;
+    found.add(kWarning,
+              {.text = fmt::format("retries do not end: after {} without faults and clients, node {} still "
+                                   "sends node {} the same {} messages again and again",
+                                   shown_time(quiet_), from, to, link->second.repeated),
+               .flaw = kEndlessRetries,
+               .node = from});
+  }
+
+ private:
+  static constexpr std::uint32_t kTimes = 3;
+  static constexpr std::uint32_t kMany = 8;
+
+  struct Link {
+    std::unordered_map<std::size_t, std::uint32_t> times;  // by the hash of a body; never iterated
+    std::uint32_t repeated = 0;                            // bodies that were sent kTimes
+  };
+
+  Context context_;
+  const history::History& history_;
+  Duration quiet_ = 0;
+  std::map<std::pair<NodeId, NodeId>, Link> links_;
+};
+
+}  // namespace
+
+Kind retries() { return {.name = "retries", .make = make<Retries>}; }
+
+}  // namespace hearsay::checks

@@ -1,0 +1,52 @@
+#include "checks/same_failure.hpp"
+
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
+#include "checks/signature.hpp"
+#include "scenario/secrets.hpp"
+
+namespace hearsay::checks {
+
+bool is_same_event(const metrics::Finding& one, const metrics::Finding& other) {
+  return one.node == other.node && one.flaw.kind == other.flaw.kind &&
+         (one.flaw.kind == kHang.kind ? one.at == other.at : one.mark == other.mark);
+}
+
+bool has_signature(const metrics::Finding& finding, std::string_view signature) {
+  const std::string own = signature_of(finding);
+  return scenario::is_masked_form(signature, own) ||
+         (finding.lacks_frame() && signature.starts_with(own + std::string(kBeforeFrame)));
+}
+
+const metrics::Finding* finding_with(std::string_view signature, std::span<const metrics::Finding> findings,
+                                     std::optional<std::size_t> run) {
+  for (const metrics::Finding& each : findings)
+    if (run.value_or(each.run) == each.run &&
+        (each.former_signature == signature || scenario::is_masked_form(signature, signature_of(each))))
+      return &each;
+  return nullptr;
+}
+
+bool is_same_symptom(const metrics::Finding& one, const metrics::Finding& other) {
+  const Figure* const first = figure_named(one.figure);
+  const Figure* const second = figure_named(other.figure);
+  if (first == nullptr || second == nullptr) return first == second && one.flaw.kind == other.flaw.kind;
+  return (first->is_loss && second->is_loss) ||
+         (first == second && one.scope.symptoms.front() == other.scope.symptoms.front());
+}
+
+const metrics::Finding* ControlResult::counterpart_of(const metrics::Finding& finding) const {
+  const metrics::Finding* found = nullptr;
+  for (const metrics::Finding& other : findings)
+    if (is_same_symptom(finding, other) &&
+        (found == nullptr || (other.mark == finding.mark && found->mark != finding.mark)))
+      found = &other;
+  return found;
+}
+
+ControlResult::Answer ControlResult::answer_on(const metrics::Finding& finding) const {
+  if (counterpart_of(finding) != nullptr) return Answer::same_failure;
+  return has_run ? Answer::failure_gone : Answer::unknown;
+}
+
+}  // namespace hearsay::checks

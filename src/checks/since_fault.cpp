@@ -1,0 +1,76 @@
+// Counts what servers send from the first fault to the end of the run. A storm as a partition heals lies
+// outside of the fixed times in which the other checks count.
+
+#include <algorithm>
+
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
+#include "checks/traffic_count.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kBytesSinceFault = "bytes_since_fault";
+constexpr std::string_view kTimeSinceFault = "time_since_fault";
+
+class TrafficSinceFault final : public Check {
+ public:
+  explicit TrafficSinceFault(const Context& context) : history_(context.history), count_(context) {
+    for (const scenario::Fault& fault : context.scenario.faults) begin_ = std::min(begin_, fault.window.at);
+    if (begin_ == kNever) begin_ = 0;
+  }
+
+  /// The phases after the end have a load that depends on what the checks have found.
+  void observe(const history::Record& record) override {
+    if (!history_.has_begun() || history_.phase().phase > history::Phase::end) return;
+    if (const auto* step = std::get_if<history::Step>(&record)) end_ = step->at;
+    count_.observe(record, begin_, kNever);
+  }
+
+  void finish(metrics::Programs& found) const override {
+    if (history_.phase().phase < history::Phase::end || end_ <= begin_) return;
+    found.measure(kPacketsSinceFault).add(count_.total(TrafficCount::kPackets));
+    found.measure(kBytesSinceFault).add(count_.total(TrafficCount::kBytes));
+    found.measure(kTimeSinceFault).add(end_ - begin_);
+    count_.measure_bursts(kPacketsSinceFault, TrafficCount::kPackets, found);
+    count_.measure_bursts(kBytesSinceFault, TrafficCount::kBytes, found);
+  }
+
+ private:
+  const history::History& history_;
+  Tick begin_ = kNever;
+  Tick end_ = 0;
+  TrafficCount count_;
+};
+
+Figure figure_since_fault(std::string_view name, std::string_view meaning, std::string_view plain,
+                          std::string_view counted) {
+  return {.name = name,
+          .meaning = meaning,
+          .plain = plain,
+          .total = Figure::Total::mean,
+          .zero = Figure::Zero::never,
+          .per = kTimeSinceFault,
+          .is_traffic = true,
+          .grows_with_run = true,
+          .counted = counted};
+}
+
+}  // namespace
+
+Kind since_fault() {
+  return {
+      .name = "since_fault",
+      .figures =
+          {figure_since_fault(kPacketsSinceFault,
+                              "the packets that servers send from the first fault to the end of the run",
+                              "packets since the first fault", "packets"),
+           figure_since_fault(kBytesSinceFault, "the bytes of these packets, without headers",
+                              "bytes since the first fault", "bytes"),
+           {.name = kTimeSinceFault, .meaning = "", .unit = Figure::Unit::time, .zero = Figure::Zero::never}},
+      .applies = scenario::never_rests,
+      .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
+      .make = make<TrafficSinceFault>};
+}
+
+}  // namespace hearsay::checks

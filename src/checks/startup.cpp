@@ -1,0 +1,53 @@
+// Measures how long a node needs to get ready. Convergence times include that, so a comparison must tell the
+// two apart.
+
+#include <map>
+
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+class Startup final : public Check {
+ public:
+  explicit Startup(const Context& context) : history_(context.history) {}
+
+  /// The least time is a microsecond, since no ratio compares with 0.
+  void observe(const history::Record& record) override {
+    using What = history::NodeChange::What;
+    const auto* const change = std::get_if<history::NodeChange>(&record);
+    if (change == nullptr || !history_.has_begun()) return;
+    if (change->what == What::starts) started_[change->node] = change->at;
+    if (change->what != What::ready) return;
+    if (const auto start = started_.extract(change->node))
+      times_.add(std::max(change->at - start.mapped(), kMicrosecond));
+  }
+
+  void conclude(metrics::Programs& found) const override {
+    if (times_.count > 0) found.measure(kStartup) = times_;
+  }
+
+ private:
+  const history::History& history_;
+  std::map<NodeId, Tick> started_;
+  metrics::Tally times_;
+};
+
+}  // namespace
+
+Kind startup() {
+  return {.name = "startup",
+          .figures = {{.name = kStartup,
+                       .meaning = "the longest time from a restart or a late start until that node is ready",
+                       .plain = "start time",
+                       .unit = Figure::Unit::time,
+                       .total = Figure::Total::greatest,
+                       .zero = Figure::Zero::never,
+                       .none = "no node restarted or joined late",
+                       .is_optional = true}},
+          .applies = [](const scenario::Scenario& scenario) { return scenario.programs.server.has_value(); },
+          .make = make<Startup>};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,82 @@
+#pragma once
+
+// Counts the traffic of one window of a run, and the bursts of a slow timer in it. Another phase of that
+// timer moves at most one burst of each node into the window, and a comparison excuses that, unless
+// the runs of its baseline sample all phases.
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "checks/check.hpp"
+
+namespace hearsay::checks {
+
+/// The names of the tallies that describe the slow timer behind a figure. A run without one has none of them.
+struct BurstTallies {
+  explicit BurstTallies(std::string_view figure)
+      : nodes(std::string(figure) + ".burst_nodes"),
+        count(std::string(figure) + ".bursts"),
+        size(std::string(figure) + ".burst_size"),
+        pause(std::string(figure) + ".burst_pause"),
+        period(std::string(figure) + ".burst_period"),
+        gap(std::string(figure) + ".burst_gap"),
+        phase(std::string(figure) + ".burst_phase") {}
+
+  std::vector<std::string> all() const { return {nodes, count, size, pause, period, gap, phase}; }
+
+  std::string nodes;   ///< The nodes with bursts whose phase the age of the cluster does not vary.
+  std::string count;   ///< The bursts of these nodes in the window.
+  std::string size;    ///< The traffic of one burst.
+  std::string pause;   ///< The longest time without a burst, in seconds. The period is at least that long.
+  std::string period;  ///< The same time, if the run shows that the bursts repeat.
+  std::string gap;     ///< The shortest time between two bursts.
+  std::string
+      phase;  ///< When the first of these nodes has its first idle burst, in seconds since it started.
+};
+
+class TrafficCount {
+ public:
+  enum Unit : std::uint8_t { kPackets, kBytes, kConnections };
+
+  explicit TrafficCount(const Context& context);
+
+  /// Takes each record of the run. A packet counts if it is sent from `begin` until before `end`.
+  void observe(const history::Record& record, Tick begin, Tick end);
+
+  std::int64_t total(Unit unit) const { return total_.at(unit); }
+
+  void measure_bursts(std::string_view figure, Unit unit, metrics::Programs& found) const;
+
+ private:
+  using Amounts = std::array<std::int64_t, 3>;  ///< By unit.
+
+  struct Second {
+    Amounts sent = {};
+    Amounts counted = {};
+  };
+
+  /// The bursts of one node. The members mean the same as those of BurstTallies.
+  struct Bursts {
+    std::int64_t all = 0;
+    std::int64_t count = 0;
+    std::int64_t size = 0;
+    std::int64_t pause = 0;
+    std::int64_t gap = kNever;
+    std::int64_t phase = kNever;
+  };
+
+  Bursts bursts_of(NodeId node, Unit unit, std::int64_t usual, std::int64_t peak) const;
+  std::size_t first_idle_second() const;
+  bool has_started_in_run(NodeId node) const;
+  bool has_fixed_phase(NodeId node) const;
+
+  Context context_;
+  Amounts total_ = {};
+  std::vector<std::vector<Second>> seconds_;  ///< By sender.
+  Tick idle_since_ = 0;                       ///< The time of the last write or fault.
+};
+
+}  // namespace hearsay::checks

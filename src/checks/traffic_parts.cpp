@@ -1,0 +1,105 @@
+#include "checks/traffic_parts.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <variant>
+
+#include "base/text.hpp"
+#include "checks/check.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+class TrafficParts final : public Check {
+ public:
+  explicit TrafficParts(const Context& context) : scenario_(context.scenario), history_(context.history) {}
+
+  void observe(const history::Record& record) override {
+    if (!history_.has_begun() || history_.phase().phase == history::Phase::after) return;
+    if (const auto* step = std::get_if<history::Step>(&record)) {
+      lengths_[time_] += step->at - std::exchange(now_, step->at);
+      time_ = present_time();
+    }
+    const auto* message = std::get_if<history::Message>(&record);
+    if (message == nullptr || message->what != history::Message::What::sent) return;
+    constexpr std::size_t kMostParts = 60;
+    std::pair<TrafficTime, std::string> part = {present_time(), kind_of_message(*message)};
+    if (part.second.empty() || (counts_.size() == kMostParts && !counts_.contains(part))) return;
+    Counts& counts = counts_[std::move(part)];
+    ++counts.packets;
+    counts.bytes += static_cast<std::int64_t>(message->bytes);
+    counts.connections += message->opens ? 1 : 0;
+  }
+
+  void finish(metrics::Programs& found) const override {
+    for (const auto& [time, length] : lengths_) found.measure(tally_of_length(time)).add(length);
+    for (const auto& [part, counts] : counts_)
+      for (const auto& [counted, count] : {std::pair("packets", counts.packets),
+                                           {"bytes", counts.bytes},
+                                           {"connections", counts.connections}})
+        if (count > 0) found.measure(prefix_of_part(part.first, counted) + part.second).add(count);
+  }
+
+ private:
+  struct Counts {
+    std::int64_t packets = 0;
+    std::int64_t bytes = 0;
+    std::int64_t connections = 0;
+  };
+
+  TrafficTime present_time() const {
+    const history::Disturbances& steps = history_.disturbances();
+    if (!steps.has_any()) return TrafficTime::before_faults;
+    return steps.calm_since() == kNever ? TrafficTime::during_faults : TrafficTime::after_faults;
+  }
+
+  /// Of two ports, the lower one is that of the server, unless Linux may have chosen it.
+  std::string kind_of_message(const history::Message& message) const {
+    constexpr std::uint16_t kFirstChosenPort = 32'768;
+    if (!scenario_.programs.server) {
+      const bool has_type =
+          message.body != nullptr && message.body->contains("type") && message.body->at("type").is_string();
+      return has_type ? quote(shortened(message.body->at("type").get_ref<const std::string&>())) : "";
+    }
+    const Traffic& traffic = message.traffic;
+    const std::uint16_t own = scenario_.programs.server->port;
+    const std::uint16_t port = traffic.from_port == own || traffic.to_port == own
+                                   ? own
+                                   : std::min(traffic.from_port, traffic.to_port);
+    const std::string protocol = traffic.unit == Traffic::Unit::datagram ? "UDP" : "TCP";
+    return port == own || port < kFirstChosenPort ? fmt::format("{} port {}", protocol, port) : protocol;
+  }
+
+  const scenario::Scenario& scenario_;
+  const history::History& history_;
+  std::map<std::pair<TrafficTime, std::string>, Counts> counts_;
+  std::map<TrafficTime, Duration> lengths_;
+  TrafficTime time_ = TrafficTime::before_faults;  // It has lasted since `now_`.
+  Tick now_ = 0;
+};
+
+std::string_view name_of_time(TrafficTime time) {
+  constexpr std::array kNames = {"before", "during", "after"};
+  return kNames.at(static_cast<std::size_t>(time));
+}
+
+}  // namespace
+
+std::string tally_of_length(TrafficTime time) {
+  return fmt::format("{}{}", kTrafficPart, name_of_time(time));
+}
+
+std::string prefix_of_part(TrafficTime time, std::string_view counted) {
+  return fmt::format("{}.{}.", tally_of_length(time), counted);
+}
+
+Kind traffic_parts() {
+  return {.name = "traffic parts",
+          .applies = [](const scenario::Scenario& scenario) { return scenario.programs.is_checked; },
+          .make = make<TrafficParts>};
+}
+
+}  // namespace hearsay::checks

@@ -1,0 +1,81 @@
+// Records the violations that "needs_all", "needs_any" and "needs_quorum" waive. They fail no run. But a
+// cluster that survived the same faults in the baseline has regressed.
+
+#include <fmt/format.h>
+
+#include <map>
+#include <set>
+
+#include "base/text.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+#include "checks/invariants.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+bool may_be_waived(const scenario::Ask& ask) { return ask.needs_all || ask.needs_any || ask.needs_quorum; }
+
+class Waivers final : public Check {
+ public:
+  explicit Waivers(const Context& context) : scenario_(context.scenario), history_(context.history) {}
+
+  void observe(const history::Record& record) override {
+    const auto* const inquiry = std::get_if<history::Inquiry>(&record);
+    if (inquiry == nullptr || !history_.has_begun()) return;
+    const auto& [name, ask] = *invariants_of(scenario_, inquiry->node).find(inquiry->invariant);
+    if (!inquiry->why_waived.empty())
+      waived_[{name, inquiry->node}] = {&ask, std::string(inquiry->why_waived)};
+    else if (!ask.is_always)
+      waived_.erase({name, inquiry->node});
+  }
+
+  void conclude(metrics::Programs& found) const override {
+    std::set<std::string_view> names;
+    for (const auto& [key, waiver] : waived_) {
+      const auto [name, node] = key;
+      if ((!waiver.ask->is_always && !history_.is_up(node)) || !names.insert(name).second) continue;
+      if (!waiver.ask->only_warns)
+        found.measure(tally_of_waivers(waiver.ask->is_always ? kBreaches : kBroken)).add(1);
+      found.bounds.try_emplace("the invariant " + quote(name),
+                               fmt::format("it does not hold on node {}, but {}", node, waiver.why));
+      found.add(kWaived,
+                {.text = fmt::format("node {} breaks the invariant {}. A single run tolerates that, since {}",
+                                     node, quote(name), waiver.why),
+                 .flaw = {"waived-invariant"},
+                 .node = node,
+                 .at = history_.phase().at,
+                 .mark = std::string(name)});
+    }
+    found.measure(kWaived).add(std::ssize(names));
+  }
+
+ private:
+  struct Waiver {
+    const scenario::Ask* ask = nullptr;
+    std::string why;
+  };
+
+  const scenario::Scenario& scenario_;
+  const history::History& history_;
+  std::map<std::pair<std::string_view, NodeId>, Waiver> waived_;
+};
+
+}  // namespace
+
+Kind waivers() {
+  return {
+      .name = "waivers",
+      .figures =
+          {{.name = kWaived,
+            .meaning =
+                R"(invariants that a node violates, but that "needs_all", "needs_any" or "needs_quorum" waives)",
+            .plain = "waived invariant violations",
+            .zero = Figure::Zero::never,
+            .title = "Node {node} violates a waived invariant",
+            .is_optional = true}},
+      .applies = [](const scenario::Scenario& scenario) { return has_invariants(scenario, may_be_waived); },
+      .make = make<Waivers>};
+}
+
+}  // namespace hearsay::checks

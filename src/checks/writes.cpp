@@ -1,0 +1,155 @@
+// Nodes may refuse writes while faults act. Afterwards, as many must take them as without faults.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "base/shown.hpp"
+#include "checks/check.hpp"
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
+
+namespace hearsay::checks {
+namespace {
+
+constexpr std::string_view kStaysReadOnly = "read_only";
+
+class Writes final : public Check {
+ public:
+  explicit Writes(const Context& context) : context_(context), history_(context.history) {}
+
+  void observe(const history::Record& record) override {
+    using Result = history::Operation::Result;
+    const auto* write = std::get_if<history::Operation>(&record);
+    if (write == nullptr || !write->writes()) return;
+    if (write->purpose == history::Purpose::after) {
+      if (write->result == Result::ok) takers_.insert(write->node);
+      if (std::string& error = errors_[write->node]; write->result == Result::failed) error = write->error;
+      last_ = write->invoked;
+      return;
+    }
+    if (write->result == Result::ok) taken_[write->node] = write->invoked;
+    sent_ += write->result == Result::open ? 1 : 0;
+    if (write->deletes && write->result == Result::ok) has_deleted_ = true;
+    if (write->result == Result::failed && write->deletes)
+      failed_deletes_.push_back(*write);
+    else if (write->result == Result::failed && !first_refusal_)
+      first_refusal_ = *write;
+  }
+
+  void conclude(metrics::Programs& found) const override {
+    if (context_.scenario.publish.versions == 0) return;
+    const std::uint64_t taken = history_.holdings().acknowledged();
+    found.unanswered = context_.scenario.publish.versions - taken;
+    const std::uint64_t all =
+        context_.scenario.publish.versions - failed_deletes_.size();  // the key may have been absent
+    if (failed_deletes_.size() > 3 && !has_deleted_ && taken > 0)
+      found.add(kWarning,
+                {.text = fmt::format("\"delete\" in [nodes] failed {} times, and never succeeded: {}",
+                                     failed_deletes_.size(), failed_deletes_.back().error),
+                 .flaw = kCommandFails});
+    found.measure(kRefused) = {all, static_cast<std::int64_t>(all - taken), taken == 0 ? 1 : 0,
+                               taken < all ? 1 : 0};
+    if (taken == all) return;
+    metrics::Finding finding = {.text = fmt::format("nodes acknowledged {} of {} writes", taken, all),
+                                .flaw = kWritesRefused};
+    if (first_refusal_) {
+      finding.text +=
+          fmt::format(". The first failed at node {}: {}", first_refusal_->node, first_refusal_->error);
+      finding.node = first_refusal_->node;
+      finding.at = first_refusal_->invoked;
+    }
+    if (sent_ < context_.scenario.publish.versions)
+      finding.text += fmt::format(". Clients had the time to send only {}", sent_);
+    found.add(kRefused, finding);
+    finding.text = "without any fault, " + finding.text;
+    if (taken > 0 && first_refusal_ && context_.scenario.faults.empty()) found.add(kWarning, finding);
+  }
+
+  /// Another node may have become the one that takes writes, so only their number counts.
+  void finish(metrics::Programs& found) const override {
+    if (history_.phase().phase != history::Phase::after || errors_.empty() || found.cut_short ||
+        context_.scenario.faults.empty()) {
+      for (const std::string_view figure : {kStaysReadOnly, kFewerWriters})
+        found.cannot_judge(figure, found.cut_short                    ? why_cut_short(found)
+                                   : context_.scenario.faults.empty() ? "the run has no faults"
+                                                                      : "clients did not write again");
+      return;
+    }
+    const NodeId before = history_.phase().writers;
+    if (before == 0 && takers_.empty() && !errors_.empty())
+      found.add(kWarning,
+                {.text = fmt::format("no node takes the last writes, and none does without faults: {}",
+                                     why(errors_.begin()->second)),
+                 .flaw = kWritesRefused});
+    const std::size_t expected = std::min<std::size_t>(before, errors_.size());
+    std::size_t lacking = expected - std::min(expected, takers_.size());
+    for (const auto& [node, error] : errors_) {
+      if (lacking == 0 || takers_.contains(node)) continue;
+      --lacking;
+      found.add(kStaysReadOnly,
+                {.text = fmt::format("node {} still takes no write at {}, long after the faults: {}. Without "
+                                     "faults {} take writes, and now {}",
+                                     node, shown_time(last_), why(error), shown_count(before, "node"),
+                                     takers_.size()),
+                 .flaw = kReadOnly,
+                 .node = node,
+                 .scope = {{metrics::Symptom::refusal},
+                           {{takers_.empty() ? kInitiator : node}},
+                           taken_.contains(node) ? taken_.at(node) : 0,
+                           last_}});
+    }
+  }
+
+ private:
+  static std::string why(const std::string& error) { return error.empty() ? "no answer comes" : error; }
+
+  Context context_;
+  const history::History& history_;
+  std::uint64_t sent_ = 0;
+  std::optional<history::Operation> first_refusal_;
+  std::vector<history::Operation> failed_deletes_;
+  bool has_deleted_ = false;
+  std::map<NodeId, Tick> taken_;  // when each node last took a write
+
+  // Of the last writes.
+  std::set<NodeId> takers_;
+  std::map<NodeId, std::string> errors_;
+  Tick last_ = 0;
+};
+
+}  // namespace
+
+Kind writes() {
+  return {
+      .name = "writes",
+      .figures = {{.name = kRefused,
+                   .meaning = "the fraction of the writes that no node acknowledged",
+                   .plain = "failed writes",
+                   .unit = Figure::Unit::share,
+                   .zero = Figure::Zero::never,
+                   .title = "The first write that failed"},
+                  {.name = kStaysReadOnly,
+                   .meaning = "how many fewer nodes take writes long after the faults than without faults",
+                   .plain = "nodes take writes after the faults",
+                   .may_mend = true,
+                   .title = "Node {node} takes no writes",
+                   .is_optional = true},
+                  wished(kFewerWriters,
+                         "the same as \"read_only\", if it happens only while a node is permanently down",
+                         "a dead node blocks no writes",
+                         "Node {node} takes no writes while another is dead")},
+      .applies = scenario::has_last_writes,
+      .make = make<Writes>,
+      .subject = "writes after the faults",
+      .request = "write"};
+}
+
+}  // namespace hearsay::checks

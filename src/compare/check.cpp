@@ -1,0 +1,260 @@
+#include "compare/check.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "compare/check_sides.hpp"
+#include "compare/checked_runs.hpp"
+#include "regression/amounts.hpp"
+
+namespace hearsay::compare {
+namespace {
+
+using regression::Change;
+
+/// A few runs may understate a gain by this factor.
+constexpr double kMarginOfGain = 2;
+
+/// How soon a scenario gets more runs. Traffic comes late if a gain in some scenario may pay for it.
+enum class Suspicion : std::uint8_t {
+  hint,
+  undecided,
+  lacks_runs,
+  hint_in_few_runs,
+  clearly_worse,
+  may_pay_for_much_traffic,
+  excessive_traffic
+};
+
+/// Gives each scenario a few runs. Then the one that looks worst gets more, until one fails or all are
+/// decided.
+class SuiteCheck {
+ public:
+  SuiteCheck(runner::Runner& runner, const std::vector<Comparison>& all, const CheckTerms& terms,
+             runner::Listener& listener)
+      : runner_(runner), all_(all), terms_(terms), plan_(listener, all.size()), checked_(all.size()) {}
+
+  std::vector<Checked> run() && {
+    plan_first_runs();
+    begin();
+    for (const auto& [i, runs] : begun_) judge(i);
+    share_gains();
+    for (std::optional<std::size_t> next; !runner_.interrupted() && (next = most_urgent());) {
+      extend(*next);
+      share_gains();
+    }
+    for (const auto& [i, runs] : begun_)
+      if (is_open(i) && (looks_worse(check_of(i)) || runs.lacks_first_runs()))
+        judge(i, runner_.interrupted() ? "the command was interrupted" : "another scenario has regressed");
+    return std::move(checked_);
+  }
+
+ private:
+  const report::Check& check_of(std::size_t i) const { return checked_[i].check.value(); }
+  bool is_open(std::size_t i) const { return begun_.at(i).next_look(check_of(i), all_.size()) > 0; }
+  bool has_change(std::size_t i, const auto& is_it) const {
+    return std::ranges::any_of(check_of(i).changes, is_it);
+  }
+
+  /// Scenarios of one program share what their runs show.
+  const std::string& program_of(std::size_t i) const { return all_[i].scenario.programs.command; }
+
+  void plan_first_runs() {
+    expect_first_runs(all_, plan_);
+    for (std::size_t i = 0; i < all_.size(); ++i)
+      if (all_[i].lacks_baseline()) plan_.finish(i);
+    if (std::ranges::any_of(all_, &Comparison::adds_runs)) plan_.set_estimate(runner::Estimate::at_least);
+  }
+
+  /// A storm costs as much as 30 runs, and the command fails anyway. So its program gets no further scenario.
+  void begin() {
+    std::set<std::string> storming;
+    std::set<std::string> costly;  // Their later scenarios begin with one run.
+    std::map<std::string, LastingFindings> lasting;
+    for (std::size_t i = 0; i < all_.size() && !runner_.interrupted(); ++i) {
+      if (i > 0 && !begun_.contains(i - 1)) plan_.finish(i - 1);
+      const std::string& program = program_of(i);
+      if (all_[i].lacks_baseline() || storming.contains(program)) continue;
+      try {
+        CheckedRuns runs(runner_, all_, i, terms_, plan_);
+        if (costly.contains(program))
+          runs.scout(1, lasting[program]);
+        else if (all_.size() > 1 && all_[i].adds_runs && !all_[i].against)
+          runs.scout(scouting_runs(all_[i]), lasting[program]);
+        else
+          runs.begin();
+        if (!runs.has_both_sides()) continue;
+        if (runs.has_storm()) storming.insert(program);
+        if (runs.has_become_costly()) costly.insert(program);
+        lasting[program].insert(runs.lasting().begin(), runs.lasting().end());
+        parts_ += regression::parts_of_error(runs.work().before.value().figures, runs.outcome());
+        begun_.emplace(i, std::move(runs));
+      } catch (...) {
+        checked_[i].thrown = std::current_exception();
+      }
+    }
+  }
+
+  void extend(std::size_t i) try {
+    CheckedRuns& runs = begun_.at(i);
+    if (is_red() && runs.lacks_first_runs()) --suspects_left_;
+    runs.extend_to(runs.next_look(check_of(i), all_.size()));
+    judge(i);
+  } catch (...) {
+    checked_[i] = {.thrown = std::current_exception()};
+    begun_.erase(i);
+  }
+
+  void judge(std::size_t i, const std::string& why_cut_short = "") {
+    const CheckedRuns& runs = begun_.at(i);
+    report::Check& check =
+        checked_[i].check.emplace(judged_check(runs.work(), runs.outcome(), terms_,
+                                               {regression::kFalseAlarm / static_cast<double>(parts_),
+                                                runs.most_runs(all_.size()), why_cut_short, paid_[i]}));
+    check.result.spent = runs.spent();
+    if (!is_open(i)) plan_.finish(i);
+  }
+
+  /// Judges the traffic of a scenario again if the others now pay for more of it, or for less.
+  void share_gains() {
+    const auto has_more_traffic = [](const Change& each) {
+      return each.is_any_traffic() &&
+             (each.evidence.loss > regression::Strength::none || !each.excused_in.empty());
+    };
+    for (const auto& [i, runs] : begun_) {
+      if (!has_change(i, has_more_traffic)) continue;
+      regression::PaidTraffic paid;
+      for (const auto& [other, its_runs] : begun_)
+        if (other != i && program_of(other) == program_of(i) && all_[other].against == all_[i].against)
+          regression::add_paid_traffic(check_of(other).changes, all_[other].scenario.name, paid);
+      if (std::exchange(paid_[i], paid) != paid) judge(i);
+    }
+  }
+
+  static double growth_of_traffic(const Change& change) {
+    const bool has_grown = change.is_any_traffic() && change.evidence.loss > regression::Strength::none;
+    return has_grown ? change.now / regression::at_least_small(change.before) : 0;
+  }
+
+  /// Returns the greatest growth of traffic, if no usual gain could pay for it. Otherwise returns 0.
+  double unusual_growth() const {
+    double growth = 0;
+    for (const auto& [i, runs] : begun_)
+      for (const Change& each : check_of(i).changes) growth = std::max(growth, growth_of_traffic(each));
+    return growth > kMarginOfGain * regression::kSeveralTimes ? growth : 0;
+  }
+
+  /// So great a gain would show in the first few runs of a scenario.
+  bool may_pay_for(std::size_t i, double growth) const {
+    return has_change(i, [&](const Change& each) {
+      return kMarginOfGain * each.pays_for >= growth &&
+             (begun_.at(i).lacks_first_runs() || each.evidence.gain > regression::Strength::none);
+    });
+  }
+
+  bool is_excessive(const Change& change) const {
+    const double growth = growth_of_traffic(change);
+    return growth > kMarginOfGain * regression::kSeveralTimes &&
+           std::ranges::none_of(begun_, [&](const auto& each) { return may_pay_for(each.first, growth); });
+  }
+
+  bool has_excessive_traffic(std::size_t i) const {
+    return has_change(i, [this](const Change& each) { return is_excessive(each); });
+  }
+
+  /// Traffic alone decides nothing while some scenario may still show a gain that pays for it.
+  bool is_red() const {
+    const bool may_gain =
+        std::ranges::any_of(begun_, [](const auto& each) { return each.second.lacks_first_runs(); });
+    return std::ranges::any_of(begun_, [&](const auto& each) {
+      return !is_open(each.first) && has_change(each.first, [&](const Change& change) {
+        return change.is_worse() && (!change.is_any_traffic() || !may_gain || is_excessive(change));
+      });
+    });
+  }
+
+  Suspicion suspicion_of(std::size_t i) const {
+    const auto loses = [](regression::Strength least) {
+      return [least](const Change& each) { return !each.is_any_traffic() && each.evidence.loss >= least; };
+    };
+    if (has_excessive_traffic(i)) return Suspicion::excessive_traffic;
+    if (const double growth = unusual_growth();
+        growth > 0 && begun_.at(i).lacks_first_runs() && may_pay_for(i, growth))
+      return Suspicion::may_pay_for_much_traffic;
+    if (has_change(i, loses(regression::Strength::likely))) return Suspicion::clearly_worse;
+    const bool is_undecided = report::most_telling(check_of(i).changes) != nullptr;
+    if (!begun_.at(i).lacks_first_runs()) return is_undecided ? Suspicion::undecided : Suspicion::hint;
+    const auto has_alarm = [](const Change& each) {
+      return !each.is_any_traffic() && each.status >= regression::Status::undecided;
+    };
+    return has_change(i, loses(regression::Strength::hint)) || has_change(i, has_alarm)
+               ? Suspicion::hint_in_few_runs
+               : Suspicion::lacks_runs;
+  }
+
+  /// A new failure says most about its cause. Of scenarios that look alike, the one with the most runs is
+  /// decided soonest. Much traffic makes runs slow, so the scenario with the least of it comes first.
+  auto rank_of(std::size_t i) const {
+    const report::Check& check = check_of(i);
+    const Suspicion suspicion = suspicion_of(i);
+    const metrics::Outcome& outcome = check.result.outcome;
+    return std::tuple(suspicion,
+                      suspicion == Suspicion::excessive_traffic
+                          ? -static_cast<std::int64_t>(outcome.messages.sent / outcome.runs)
+                          : 0,
+                      has_change(i,
+                                 [](const Change& each) {
+                                   return each.kind == regression::Kind::signature &&
+                                          each.status >= regression::Status::undecided;
+                                 }),
+                      check.result.outcome.runs,
+                      std::ranges::count_if(check.changes, &Change::wants_more_runs));
+  }
+
+  /// Once the job is red, more runs only serve to explain it. A frequent new failure may be the cause, unless
+  /// one is proved already.
+  bool may_explain(std::size_t i) const {
+    if (unusual_growth() > 0) return false;  // The runs are slow, and the traffic explains enough.
+    if (begun_.at(i).lacks_first_runs())
+      return suspects_left_ > 0 && suspicion_of(i) >= Suspicion::hint_in_few_runs;
+    const auto has_proved_failure = [this](const auto& each) {
+      return has_change(each.first, [](const Change& change) {
+        return change.is_worse() && change.kind == regression::Kind::signature;
+      });
+    };
+    return std::ranges::none_of(begun_, has_proved_failure) && has_change(i, [](const Change& each) {
+             return each.reason == regression::Reason::new_failure &&
+                    each.evidence.loss == regression::Strength::likely;
+           });
+  }
+
+  std::optional<std::size_t> most_urgent() const {
+    const bool has_failed = is_red();
+    std::optional<std::size_t> most;
+    for (const auto& [i, runs] : begun_)
+      if (is_open(i) && (!has_failed || may_explain(i)) && (!most || rank_of(i) > rank_of(*most))) most = i;
+    return most;
+  }
+
+  runner::Runner& runner_;
+  const std::vector<Comparison>& all_;
+  const CheckTerms& terms_;
+  runner::WorkPlan plan_;
+  std::vector<Checked> checked_;
+  std::map<std::size_t, CheckedRuns> begun_;
+  std::map<std::size_t, regression::PaidTraffic> paid_;
+  std::size_t parts_ = 0;  // They share the chance of a false alarm.
+  int suspects_left_ = 2;  // So many suspicious scenarios still get their first runs in a red job.
+};
+
+}  // namespace
+
+std::vector<Checked> check(runner::Runner& runner, const std::vector<Comparison>& all,
+                           const CheckTerms& terms, runner::Listener& listener) {
+  return SuiteCheck(runner, all, terms, listener).run();
+}
+
+}  // namespace hearsay::compare

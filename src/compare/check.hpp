@@ -1,0 +1,81 @@
+#pragma once
+
+// Whether scenarios got worse: since a baseline was measured, or against an older program.
+
+#include <cstdint>
+#include <exception>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "regression/decide.hpp"
+#include "report/check.hpp"
+#include "runner/runner.hpp"
+#include "scenario/scenario.hpp"
+#include "store/baseline/baseline.hpp"
+
+namespace hearsay::compare {
+
+using regression::Keys;
+
+/// What the two sides of a check are called.
+struct CheckTerms {
+  std::string baseline = {};  ///< its file
+  std::string against = {};   ///< the command of an older program; for a model, the path of another hearsay
+  std::string program = {};   ///< the version of this program
+};
+
+/// One scenario to measure, and what it is compared with.
+struct Comparison {
+  scenario::Scenario scenario;
+  Keys keys;
+  std::uint32_t runs;                          ///< The first ones.
+  std::optional<baseline::Block> before = {};  ///< only what can be compared; nothing: there is none yet
+  std::vector<std::string> told = {};
+  std::vector<std::string> gaps = {};
+  std::vector<std::string> set = {};  ///< settings that the comparison has added to the scenario
+
+  bool against = false;  ///< it is compared with an older program, not with a baseline
+  std::optional<scenario::Scenario> older =
+      {};  ///< with `against`, for a user's program: the scenario with the older one
+  /// With `against`, for a model: lets the other hearsay measure it. Returns nothing if interrupted.
+  std::function<std::optional<baseline::Block>()> measure_older = {};
+  bool adds_runs =
+      false;  ///< A program gets more runs within the budget: for a baseline, or if it looks worse.
+  std::set<NodeId> unchanged_nodes = {};  ///< `older` has the same command for these.
+
+  bool lacks_baseline() const { return !against && !before; }
+};
+
+/// Gives each scenario its baseline, if there is one. Throws InputError if the two cannot be compared. Notes
+/// all other differences in `told`. If an earlier release measured the baseline, leaves out what had another
+/// meaning, and gives the scenario the defaults of that release.
+void attach_baseline(const baseline::Baseline& baseline, const CheckTerms& terms,
+                     std::vector<Comparison>& all);
+
+/// What came of one comparison. If it has neither member, it did not run.
+struct Checked {
+  std::optional<report::Check> check = {};  ///< without the commands that repeat and show it
+  std::exception_ptr thrown = {};
+};
+
+/// Measures each scenario, and judges what got worse. Returns one result for each. The probability of a false
+/// alarm is for all scenarios together.
+std::vector<Checked> check(runner::Runner& runner, const std::vector<Comparison>& all,
+                           const CheckTerms& terms, runner::Listener& listener = runner::nobody());
+
+struct NewBaseline {
+  baseline::Block block = {};
+  /// It has what the block accepts. Unless it passes, the block must not be stored. There is none after an
+  /// interruption.
+  std::optional<report::Check> check = {};
+  std::exception_ptr thrown = {};
+};
+
+/// Measures each scenario for a baseline, and compares it with the `old` one.
+std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vector<Comparison>& all,
+                                          const baseline::Baseline& old, const CheckTerms& terms,
+                                          runner::Listener& listener = runner::nobody());
+
+}  // namespace hearsay::compare

@@ -1,0 +1,126 @@
+// The verdict of `check` on one scenario, and its advice.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/shown.hpp"
+#include "base/units.hpp"
+#include "checks/kinds.hpp"
+#include "compare/check_sides.hpp"
+#include "regression/decide.hpp"
+#include "regression/unpaired_test.hpp"
+#include "verdict/doubt.hpp"
+
+namespace hearsay::compare {
+namespace {
+
+using scenario::Scenario;
+using verdict::Verdict;
+
+/// Why the reads of a server are too coarse to show a change of latency. Empty if they are not.
+std::string coarse_reads(const Scenario& scenario, const metrics::Outcome& now) {
+  const std::optional<Duration> median = metrics::latency(metrics::summarize(now), 0.5);
+  if (!scenario.programs.server || !median) return "";
+  const bool is_by_choice = !scenario.clients.timed || scenario.clients.precision > *median / 10;
+  return is_by_choice && now.programs.value().precision > *median / 10 ? verdict::why_unsure(scenario, now)
+                                                                       : "";
+}
+
+/// Says why it is not sure that nothing got worse, and which runs would decide. Fewer runs than `least`
+/// cannot show any change.
+void add_doubts(const Comparison& work, std::uint64_t least, std::uint32_t most, report::Check& check) {
+  const metrics::Outcome& now = check.result.outcome;
+  const std::size_t there = work.against ? most : work.before->figures.runs();
+  const bool has_too_few = std::min<std::size_t>(there, most) < least;
+  std::uint64_t runs = !has_too_few ? 0 : now.programs ? regression::kFirstRuns : least;
+  for (const regression::Change& change : check.changes) {
+    if (change.reason == regression::Reason::no_longer_holds)
+      check.reasons.push_back(change.subject + " held before the change");
+    if (change.reason == regression::Reason::same_program)
+      check.reasons.push_back(change.subject +
+                              ": this failure may be new, since its node runs the same program on both "
+                              "sides; compare with a baseline");
+    if (change.reason == regression::Reason::inexact)
+      return check.reasons.push_back(report::name(change) + " may be worse; " +
+                                     verdict::why_unsure(work.scenario, now));
+    runs = std::max(runs, change.evidence.runs_to_decide);
+  }
+  if (runs == 0) return;
+  if (now.programs && now.runs < there && there >= least) runs = std::min<std::uint64_t>(runs, there);
+  check.advised_runs = runs;
+  check.needs_larger_baseline = runs > there && !work.against;
+  const std::string what =
+      has_too_few ? shown_count(std::min<std::size_t>(there, most), "run") + " cannot show a change"
+                  : "not statistically significant yet";
+  check.reasons.push_back(check.needs_larger_baseline
+                              ? fmt::format("{}, and the baseline has only {}: go back to before the change, "
+                                            "and measure with --update --repeat {}",
+                                            what, shown_count(there, "run"), runs)
+                              : fmt::format("{}; give --repeat {}", what, runs));
+}
+
+}  // namespace
+
+report::Check judged_check(const Comparison& work, metrics::Outcome outcome, const CheckTerms& terms,
+                           const PlaceInSuite& place) {
+  const auto& [error, most, why_cut_short, paid] = place;
+  const bool is_cut_short = !why_cut_short.empty();
+  report::Check check{.result = {work.scenario, std::move(outcome), {}, ""},
+                      .against = work.against ? terms.against : terms.baseline,
+                      .told = work.told,
+                      .gaps = work.gaps};
+  check.result.judgement = verdict::judge(work.scenario, check.result.outcome);
+  check.reasons = check.result.judgement.reasons;
+  const regression::Samples& before = work.before->figures;
+  const metrics::Outcome& now = check.result.outcome;
+  if (const std::string outsiders = verdict::interference(now); !outsiders.empty()) {
+    check.reasons.push_back(outsiders + ", so these runs are not checked; keep other clients away");
+    return check;
+  }
+  // A few runs may lack a metric by chance.
+  const bool needs_all_metrics =
+      now.runs >= work.runs && regression::asks_the_same(work.before->keys, work.keys);
+  check.changes = regression::compare(
+      before, {work.scenario, now, check.result.judgement},
+      {error, work.before->keys, needs_all_metrics, is_cut_short, work.unchanged_nodes, paid});
+  if (!work.against && std::ranges::any_of(check.changes, [&](const regression::Change& each) {
+        return each.reason == regression::Reason::other_method ||
+               (each.reason == regression::Reason::no_baseline_value &&
+                work.before->program != terms.program);
+      }))
+    check.gaps.emplace_back(
+        "to compare all metrics, go back to a build that you trust; there, --update renews the baseline");
+  if (const auto median = before.pace.find("p50");
+      now.clock && median != before.pace.end() && now.clock->slack > median->second.latency / 10)
+    check.gaps.push_back(
+        fmt::format("the machine can add up to {} to these live latencies, so a smaller change may pass; "
+                    "--world sim is exact",
+                    format_duration(now.clock->slack)));
+  if (work.scenario.programs.server && work.before->program != terms.program &&
+      report::most_telling(check.changes) != nullptr)
+    check.told.emplace_back(
+        "the upgrade of Hearsay may be the cause, since a release may correct the network of servers. To "
+        "find out, check the code from before the change; if that fails too, renew the baseline with "
+        "--update");
+  if (std::ranges::any_of(check.changes, &regression::Change::is_worse)) {
+    if (checks::storm_in(now) != nullptr) check.reasons.clear();
+    check.verdict = Verdict::fail;
+    return check;
+  }
+  check.is_unfinished = is_cut_short;
+  if (is_cut_short)
+    check.reasons.push_back("no further runs, since " + why_cut_short);
+  else
+    add_doubts(work, regression::least_runs(error), most, check);
+  if (std::string why = coarse_reads(work.scenario, now); !why.empty() && check.reasons.empty())
+    check.reasons.push_back(std::move(why));
+  check.verdict = check.reasons.empty() && report::most_telling(check.changes) == nullptr
+                      ? Verdict::pass
+                      : Verdict::inconclusive;
+  check.visible_share =
+      regression::visible_share(now, before.runs(), work.against ? most : before.runs(), most, error);
+  return check;
+}
+
+}  // namespace hearsay::compare

@@ -1,0 +1,212 @@
+#include "compare/checked_runs.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/errors.hpp"
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
+#include "checks/signature.hpp"
+#include "compare/check_sides.hpp"
+#include "regression/alarms.hpp"
+#include "regression/amounts.hpp"
+#include "regression/unpaired_test.hpp"
+#include "runner/runs_at_once.hpp"
+
+namespace hearsay::compare {
+namespace {
+
+/// Throws CannotRun if the two times differ. Computation takes no virtual time, so latencies would differ,
+/// too.
+void need_same_time(const std::string& before, const std::string& now) {
+  if (before.empty() || now.empty() || before == now) return;
+  throw CannotRun(fmt::format(
+      "these runs in {} time cannot be compared with the earlier ones in {} time; measure both with --set "
+      "nodes.time=real{}",
+      now, before, now == "real" ? ", or use a machine that has virtual time" : ""));
+}
+
+/// The runs of a baseline have waited in full for its findings, so the new runs must do so, too.
+bool may_have_stem(const regression::Samples& before, const std::string& stem) {
+  return !before.findings || std::ranges::any_of(*before.findings, [&](const auto& each) {
+    return each.first.starts_with(stem);
+  });
+}
+
+}  // namespace
+
+CheckedRuns::CheckedRuns(runner::Runner& runner, const std::vector<Comparison>& all, std::size_t index,
+                         const CheckTerms& terms, runner::WorkPlan& plan)
+    : runner_(runner),
+      work_(all[index]),
+      title_(work_.scenario.name + (all.size() > 1 ? fmt::format(" ({} of {})", index + 1, all.size()) : "")),
+      terms_(terms),
+      plan_(plan),
+      part_(index) {}
+
+bool CheckedRuns::begin() {
+  if (work_.measure_older) {
+    std::optional<baseline::Block> before = work_.measure_older();
+    if (!before) return false;
+    attach(*std::move(before), terms_, work_);
+  }
+  return extend_to(work_.runs);
+}
+
+bool CheckedRuns::scout(std::uint32_t runs, const LastingFindings& lasting) {
+  borrowed_ = &lasting;
+  const bool is_done = extend_to(runs);
+  borrowed_ = nullptr;
+  return is_done;
+}
+
+bool CheckedRuns::extend_to(std::uint32_t runs) {
+  const runner::Stopwatch stopwatch;
+  if (!work_.scenario.programs.command.empty()) {
+    run_programs(runs);
+  } else {
+    runner::Progress progress(plan_, part_, runs, title_);
+    if (auto all = runner::run_merged(runner_, work_.scenario, runs, progress)) now_ = std::move(all);
+  }
+  spent_ += stopwatch.passed();
+  if (work_.before && now_) need_same_time(work_.before->time, time_of(*now_));
+  return !runner_.interrupted() && now_;
+}
+
+bool CheckedRuns::has_become_costly() const {
+  const regression::Samples::Row& before = work_.before.value().figures.sent;
+  return outcome().programs && !before.empty() &&
+         outcome().messages.sent / outcome().runs > regression::kSeveralTimes * std::ranges::max(before);
+}
+
+bool CheckedRuns::has_storm() const { return now_ && checks::storm_in(*now_) != nullptr; }
+
+/// In virtual time, the older program runs first, and gives the traffic limit. In real time, the two take
+/// turns, so that changes in the machine's load affect both.
+void CheckedRuns::run_programs(std::uint32_t runs) {
+  if (!work_.older) return run_newer(runs);
+  const Side older = {*work_.older, &older_};
+  run_in_turns({older}, 1);
+  if (!older_) return;
+  if (older_->lag) return run_in_turns({older, {work_.scenario, &now_}}, runs);
+  run_in_turns({older}, runs);
+  run_newer(runs);
+  if (!has_storm() || !work_.adds_runs || runs >= regression::kFirstRuns) return;
+  run_in_turns({older}, regression::kFirstRuns);  // It may have such storms, too.
+  if (runner_.interrupted()) return;
+  now_.reset();
+  run_newer(runs);
+}
+
+/// Two runs with the full wait come first, so that the others need not wait for the same findings. Scouting
+/// runs may have borrowed that proof, so a scenario that goes on still needs its own.
+void CheckedRuns::run_newer(std::uint32_t runs) {
+  if (borrowed_ != nullptr) return run_with_limits(runs, *borrowed_);
+  const std::uint32_t made = now_ ? now_->runs : 0;
+  const auto is_shortened = [](const metrics::Tallies& run) { return run.contains(checks::kShortenedWait); };
+  const bool needs_proof =
+      made == 0 ||
+      (lasting_.empty() && std::ranges::any_of(now_.value().programs.value().figures, is_shortened));
+  if (needs_proof && work_.before && work_.scenario.programs.server)
+    run_with_limits(std::min(runs, made + 2), {});
+  if (!has_storm()) run_with_limits(runs, lasting_);
+}
+
+void CheckedRuns::run_with_limits(std::uint32_t runs, const LastingFindings& lasting) {
+  Side newer = {work_.scenario, &now_};
+  if (work_.before && regression::has_same_load(work_.before->keys, work_.keys)) {
+    const regression::Samples& before = work_.before->figures;
+    newer.scenario.programs.traffic_limit = regression::traffic_limit(before, work_.scenario);
+    LastingFindings news = lasting;
+    std::erase_if(news, [&](const std::string& stem) { return may_have_stem(before, stem); });
+    if (!news.empty()) newer.scenario.programs.short_wait = {std::move(news), regression::short_wait(before)};
+  }
+  run_in_turns({newer}, runs);
+  note_lasting_findings();
+}
+
+void CheckedRuns::note_lasting_findings() {
+  if (!now_ || !work_.before || now_->lag) return;
+  const metrics::Programs& found = now_->programs.value();
+  for (const metrics::Finding& finding : found.findings)
+    if (const checks::Figure* const figure = checks::figure_named(finding.figure);
+        figure != nullptr && figure->may_mend && !finding.former_signature &&
+        !found.figures.at(finding.run).contains(checks::kShortenedWait) &&
+        !may_have_stem(work_.before->figures, checks::stem_of(finding)))
+      lasting_.insert(checks::stem_of(finding));
+}
+
+void CheckedRuns::run_in_turns(const std::vector<Side>& sides, std::uint32_t runs) {
+  constexpr std::size_t kRunsOfBatch = 512;  // Each run of a batch needs its own copy of the scenario.
+  const auto made = [](const Side& side) { return side.runs->has_value() ? side.runs->value().runs : 0; };
+  std::uint32_t left = 0;
+  for (const Side& side : sides) left += runs - std::min(runs, made(side));
+  runner::Progress progress(plan_, part_, left, title_);
+  bool goes_on = true;
+  std::uint32_t next = made(sides.back());
+  for (std::uint32_t done = 0; done < left && goes_on && !runner_.interrupted();) {
+    std::vector<scenario::Scenario> scenarios;
+    std::vector<const Side*> owners;
+    for (; next < runs && owners.size() < kRunsOfBatch; ++next)
+      for (const Side& side : sides) {
+        if (next < made(side)) continue;
+        scenario::set_seed(scenarios.emplace_back(side.scenario), work_.scenario.seed + next);
+        owners.push_back(&side);
+      }
+    const auto take = [&](std::size_t i, runner::Runs run) {
+      if (goes_on && run.thrown && !runner_.interrupted()) std::rethrow_exception(run.thrown);
+      if (!goes_on || !run.outcome || run.outcome->interrupted) return goes_on = false;
+      goes_on = checks::storm_in(*run.outcome) == nullptr;
+      runner::merge_next(*owners[i]->runs, *std::move(run.outcome));
+      return goes_on;
+    };
+    runner::LaterBatch batch(progress, done);
+    runner_.run_each(scenarios, take, batch);
+    done += static_cast<std::uint32_t>(owners.size());
+  }
+  if (older_) work_.before = block_of(work_, *older_, terms_);
+}
+
+std::uint32_t CheckedRuns::most_runs(std::size_t scenarios) const {
+  const metrics::Outcome& now = outcome();
+  if (!work_.adds_runs || !now.programs) return now.runs;
+  const std::uint64_t work = now.programs->work / now.runs * scenarios * (older_ ? 2 : 1);
+  const auto of_baseline = static_cast<std::uint32_t>(work_.before ? work_.before->figures.runs() : 0);
+  return std::max(
+      {now.lag ? regression::kFirstRuns : regression::affordable_runs(work), now.runs, of_baseline});
+}
+
+/// A look ends with the baseline's seeds.
+std::uint32_t CheckedRuns::next_look(const report::Check& check, std::size_t scenarios) const {
+  if (lacks_first_runs()) return work_.runs;
+  const std::uint32_t made = outcome().runs;
+  const auto is_by_statistics = [](const regression::Change& each) {
+    return each.is_worse() && each.evidence.loss == regression::Strength::significant;
+  };
+  const bool older_may_fail_alike = older_ && made < regression::kFirstRuns && !has_storm() &&
+                                    std::ranges::none_of(check.changes, is_by_statistics);
+  const bool is_open =
+      check.verdict == verdict::Verdict::fail
+          ? older_may_fail_alike
+          : looks_worse(check) || std::ranges::any_of(check.changes, &regression::Change::may_be_fixed);
+  const auto seeds = static_cast<std::uint32_t>(work_.before.value().figures.runs());
+  const std::uint32_t next = std::min({2 * made, most_runs(scenarios), made < seeds ? seeds : 2 * made});
+  return is_open && next > made ? next : 0;
+}
+
+std::uint32_t scouting_runs(const Comparison& work) {
+  return std::min(work.runs, std::max(work.runs / 8, 2U));
+}
+
+void expect_first_runs(const std::vector<Comparison>& all, runner::WorkPlan& plan) {
+  for (std::size_t i = 0; i < all.size(); ++i)
+    plan.expect(i, std::uint64_t{all[i].runs} * (all[i].older ? 2 : 1));
+}
+
+bool looks_worse(const report::Check& check) {
+  return std::ranges::any_of(check.changes, &regression::Change::wants_more_runs) ||
+         !check.result.judgement.missed_faults.empty();
+}
+
+}  // namespace hearsay::compare

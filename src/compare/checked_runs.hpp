@@ -1,0 +1,83 @@
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "compare/check.hpp"
+
+namespace hearsay::compare {
+
+/// The stems of the signatures that have outlasted a full wait, and are new to their baseline.
+using LastingFindings = std::set<std::string>;
+
+/// The runs of one scenario, and those of the older program if there is no baseline. Each function that runs
+/// returns false if it is interrupted. The whole runs so far stay.
+class CheckedRuns {
+ public:
+  /// The plan has one part for each scenario.
+  CheckedRuns(runner::Runner& runner, const std::vector<Comparison>& all, std::size_t index,
+              const CheckTerms& terms, runner::WorkPlan& plan);
+
+  /// Makes the first runs.
+  bool begin();
+
+  /// Makes only a few of them. These do not wait in full for what `lasting` has.
+  bool scout(std::uint32_t runs, const LastingFindings& lasting);
+
+  /// No run follows a traffic storm.
+  bool extend_to(std::uint32_t runs);
+
+  /// Each of so many `scenarios` gets an equal part of the budget. Runs in real time are too slow for that.
+  std::uint32_t most_runs(std::size_t scenarios) const;
+
+  /// Returns the runs of the next look, or 0 if the check has its verdict.
+  std::uint32_t next_look(const report::Check& check, std::size_t scenarios) const;
+
+  const Comparison& work() const { return work_; }
+  bool has_both_sides() const { return now_ && work_.before; }
+  bool has_storm() const;
+  bool lacks_first_runs() const { return outcome().runs < work_.runs && !has_storm(); }
+
+  /// Whether a program sends several times as much as before, which makes its runs as much slower.
+  bool has_become_costly() const;
+
+  const LastingFindings& lasting() const { return lasting_; }
+  const metrics::Outcome& outcome() const { return now_.value(); }
+  Duration spent() const { return spent_; }
+
+ private:
+  struct Side {
+    scenario::Scenario scenario;
+    std::optional<metrics::Outcome>* runs;
+  };
+
+  void run_programs(std::uint32_t runs);
+  void run_in_turns(const std::vector<Side>& sides, std::uint32_t runs);
+  void run_newer(std::uint32_t runs);
+  void run_with_limits(std::uint32_t runs, const LastingFindings& lasting);
+  void note_lasting_findings();
+
+  runner::Runner& runner_;
+  Comparison work_;
+  std::string title_;  // in the line of progress
+  const CheckTerms& terms_;
+  runner::WorkPlan& plan_;
+  std::size_t part_;
+  std::optional<metrics::Outcome> now_;
+  std::optional<metrics::Outcome> older_;
+  Duration spent_ = 0;
+  LastingFindings lasting_;                    // Runs of this scenario have shown them.
+  const LastingFindings* borrowed_ = nullptr;  // It stands in for those while it scouts.
+};
+
+/// So many runs of a program show whether it looks worse.
+std::uint32_t scouting_runs(const Comparison& work);
+
+/// Gives the part of each scenario its first runs.
+void expect_first_runs(const std::vector<Comparison>& all, runner::WorkPlan& plan);
+
+/// Whether the check may still fail with more runs.
+bool looks_worse(const report::Check& check);
+
+}  // namespace hearsay::compare

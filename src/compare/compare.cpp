@@ -1,0 +1,177 @@
+#include "compare/compare.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "compare/standing.hpp"
+#include "regression/unpaired_test.hpp"
+#include "report/choice.hpp"
+#include "runner/runs_at_once.hpp"
+#include "verdict/verdict.hpp"
+
+namespace hearsay::compare {
+namespace {
+
+/// Whether more runs may show if a setting meets its bounds.
+bool has_open_bound(const Variant& row, const verdict::Judgement& judgement) {
+  return std::ranges::any_of(row.settings, report::is_setting_key, &Setting::key) &&
+         judgement.verdict == verdict::Verdict::inconclusive &&
+         std::ranges::any_of(judgement.expectations, [](const verdict::Judged& each) {
+           return each.severity == scenario::Severity::fail && each.runs_to_decide > 0;
+         });
+}
+
+class ComparedRows {
+ public:
+  ComparedRows(runner::Runner& runner, const std::vector<Variant>& rows, runner::Listener& listener)
+      : runner_(runner), rows_(rows), work_(listener), merged_(rows.size()) {}
+
+  std::vector<runner::Runs> run_equally_often(std::uint32_t runs) && {
+    std::vector<std::uint32_t> wanted(rows_.size(), runs);
+    while (!extend_to(wanted) && !runner_.interrupted()) {
+      const auto failed =
+          std::ranges::find_if(merged_, [](const auto& row) { return row.thrown != nullptr; });
+      if (failed == merged_.end() || wanted[static_cast<std::size_t>(failed - merged_.begin())] == 0) break;
+      std::fill(wanted.begin() + (failed - merged_.begin()), wanted.end(), 0);
+      std::fill(std::next(failed), merged_.end(), runner::Runs());
+    }
+    return std::move(merged_);
+  }
+
+  std::vector<runner::Runs> run_until_decided(const ComparePlan& plan) && {
+    std::vector<std::uint32_t> wanted(rows_.size(), 1);
+    work_.expect(0, rows_.size() * (plan.has_gate ? regression::kFirstRuns : kFirstLook));
+    work_.set_estimate(runner::Estimate::at_least);
+    if (!extend_to(wanted)) return std::move(merged_);
+    const auto [first, most] = runs_within_budget(plan.has_gate);
+    std::ranges::fill(wanted, first);
+    for (;;) {
+      work_.finish(0);  // The next runs replace the guess.
+      if (std::ranges::max(wanted) >= most) work_.set_estimate(runner::Estimate::about);
+      const bool is_whole = extend_to(wanted);
+      for (runner::Runs& row : merged_) row.outcome.value().sequential = row.outcome.value().runs > 1;
+      if (!is_whole) break;
+      const std::vector<std::uint32_t> made = wanted;
+      for (const std::size_t row : undecided_rows(plan)) wanted[row] = std::min(2 * wanted[row], most);
+      if (wanted == made) break;
+      wanted[plan.reference] = std::ranges::max(wanted);
+      if (plan.goes_on && wanted[plan.reference] > made[plan.reference])
+        plan.goes_on(made[plan.reference], wanted[plan.reference]);
+    }
+    return std::move(merged_);
+  }
+
+ private:
+  /// Returns the runs of a row at the first look, and at the last one. Each row has made one run. The first
+  /// look decides the rows that differ much, so the others are not worth as long a wait in real time.
+  std::pair<std::uint32_t, std::uint32_t> runs_within_budget(bool has_gate) const {
+    Duration real_time = 0;
+    std::uint64_t work = 0;
+    for (const runner::Runs& row : merged_) {
+      const metrics::Outcome& run = row.outcome.value();
+      if (run.lag) real_time += run.duration;
+      if (run.programs) work += run.programs->work;
+    }
+    if (has_gate && work > 0 && real_time == 0)
+      return {regression::kFirstRuns, regression::affordable_runs(work)};
+    const auto within = [&](Duration time, std::uint32_t wanted) {
+      return static_cast<std::uint32_t>(std::clamp<std::int64_t>(
+          std::min(time / std::max<Duration>(real_time, 1), kMostComparedRuns / std::ssize(rows_)), 1,
+          wanted));
+    };
+    const std::uint32_t first = within(kMostRealTime, kFirstLook);
+    return {first, std::max(first, within(kMostRealTime / 3, kFirstLook << (kLooks - 1)))};
+  }
+
+  /// One run of one row. A round has the runs with the same number.
+  struct Turn {
+    std::size_t row;
+    std::uint32_t round;
+  };
+
+  std::uint32_t runs_of(std::size_t row) const {
+    return merged_[row].outcome ? merged_[row].outcome->runs : 0;
+  }
+
+  /// Returns false if the work ended early.
+  bool extend_to(const std::vector<std::uint32_t>& wanted) {
+    constexpr std::size_t kRunsOfBatch = 512;  // Each run of a batch needs its own copy of the scenario.
+    std::uint64_t left = 0;
+    for (std::size_t row = 0; row < rows_.size(); ++row)
+      left += wanted[row] - std::min(wanted[row], runs_of(row));
+    if (left == 0) return true;
+    runner::Progress progress(work_, 0, left);
+    const std::uint32_t rounds = std::ranges::max(wanted);
+    std::uint32_t round = 0;
+    for (std::uint64_t done = 0; done < left;) {
+      std::vector<Turn> turns;
+      for (; round < rounds && turns.size() < kRunsOfBatch; ++round)
+        for (std::size_t row = 0; row < rows_.size(); ++row)
+          if (round >= runs_of(row) && round < wanted[row]) turns.push_back({row, round});
+      runner::LaterBatch batch(progress, done);
+      if (!run_batch(turns, batch)) return false;
+      done += turns.size();
+    }
+    return true;
+  }
+
+  /// A round counts only as a whole, unless it is the first one. Returns false if the work ended early.
+  bool run_batch(const std::vector<Turn>& turns, runner::Watch& watch) {
+    std::vector<scenario::Scenario> scenarios;
+    for (const auto& [row, round] : turns)
+      scenario::set_seed(scenarios.emplace_back(rows_[row].scenario), rows_[row].scenario.seed + round);
+    std::size_t merged = 0;
+    std::vector<runner::Runs> of_round;
+    const auto take = [&](std::size_t index, runner::Runs run) {
+      if (!runner_.interrupted()) merged_[turns[index].row].thrown = run.thrown;
+      if (!run.outcome || run.outcome->interrupted) return false;
+      of_round.push_back(std::move(run));
+      const std::uint32_t round = turns[index].round;
+      if (round > 0 && index + 1 < turns.size() && turns[index + 1].round == round) return true;
+      for (runner::Runs& each : std::exchange(of_round, {})) {
+        runner::Runs& row = merged_[turns[merged++].row];
+        runner::merge_next(row.outcome, std::move(each.outcome).value());
+        row.spent += each.spent;
+      }
+      return true;
+    };
+    runner_.run_each(scenarios, take, watch);
+    return merged == turns.size();
+  }
+
+  std::vector<std::size_t> undecided_rows(const ComparePlan& plan) const {
+    report::Comparison comparison = {.rows = {}, .looks = kLooks, .has_gate = plan.has_gate};
+    for (std::size_t i = 0; i < rows_.size(); ++i) {
+      const metrics::Outcome& outcome = merged_[i].outcome.value();
+      comparison.rows.push_back(
+          {.result = {rows_[i].scenario, outcome, verdict::judge(rows_[i].scenario, outcome)}});
+    }
+    set_against(comparison, plan.reference, plan.error);
+    std::vector<std::size_t> open;
+    for (std::size_t i = 0; i < rows_.size(); ++i)
+      if (needs_more_runs(comparison, comparison.rows[i], comparison.rows[plan.reference]) ||
+          (!plan.has_gate && has_open_bound(rows_[i], comparison.rows[i].result.judgement)))
+        open.push_back(i);
+    return open;
+  }
+
+  runner::Runner& runner_;
+  const std::vector<Variant>& rows_;
+  runner::WorkPlan work_;
+  std::vector<runner::Runs> merged_;
+};
+
+}  // namespace
+
+std::vector<runner::Runs> run_until_decided(runner::Runner& runner, const std::vector<Variant>& rows,
+                                            const ComparePlan& plan, runner::Listener& listener) {
+  return ComparedRows(runner, rows, listener).run_until_decided(plan);
+}
+
+std::vector<runner::Runs> run_equally_often(runner::Runner& runner, const std::vector<Variant>& rows,
+                                            std::uint32_t runs, runner::Listener& listener) {
+  return ComparedRows(runner, rows, listener).run_equally_often(runs);
+}
+
+}  // namespace hearsay::compare

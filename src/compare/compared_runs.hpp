@@ -1,0 +1,20 @@
+#pragma once
+
+// Changes a scenario so that its runs can be compared with other runs.
+
+#include <string>
+#include <vector>
+
+#include "scenario/scenario.hpp"
+
+namespace hearsay::compare {
+
+/// Lets the runs of servers last until their traffic after the load is counted, unless the scenario says how
+/// long to watch. Returns the settings that do the same.
+std::vector<std::string> watch_traffic(scenario::Scenario& scenario);
+
+/// Turns `publish.retry` off, as the first release had it, so that results can be compared with its results.
+/// Returns false, and does nothing, if the scenario sets that key itself or has no initiator.
+bool set_retry_as_at_first(scenario::Scenario& scenario);
+
+}  // namespace hearsay::compare

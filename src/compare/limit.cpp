@@ -1,0 +1,496 @@
+// First the search tries some rows from end to end, until it is sure for each whether the condition holds.
+// If it holds on one side and fails on the other, all runs between them give an estimate of the breaking
+// point. The search goes on at two rows around that estimate. Their distance is the width of the answer.
+
+#include "compare/limit.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "checks/kinds.hpp"
+#include "compare/limit_notes.hpp"
+#include "compare/limit_of_runs.hpp"
+#include "report/comparison_cells.hpp"
+#include "runner/load.hpp"
+#include "runner/progress.hpp"
+#include "runner/runner.hpp"
+#include "triage/remedies.hpp"
+#include "verdict/beta.hpp"
+#include "verdict/demand.hpp"
+#include "verdict/stretches.hpp"
+#include "verdict/unchecked.hpp"
+
+namespace hearsay::compare {
+namespace {
+
+using verdict::Verdict;
+
+constexpr std::size_t kFirstParts = 8;
+constexpr std::size_t kFewFirstParts = 4;       // if runs are expensive
+constexpr std::uint64_t kFirstVersions = 500;   // if all of them commit, 99 % do
+constexpr std::uint64_t kSureVersions = 3'000;  // each end of the answer needs at least this many
+
+// The most work of a search, in messages: some 7 s of one core. A version counts as kWorkOfAVersion messages.
+constexpr std::uint64_t kMostWork = 400'000'000;
+constexpr std::uint64_t kWorkOfAVersion = 4'000;
+constexpr std::uint64_t kWorkOfOtherMessages = 5;  // except `push` without entries
+
+// The probability of error each time a row is judged. A search judges some rows often. Yet at most one
+// search in 20 misses the breaking point, as `hearsay-study limit` shows.
+constexpr double kError = 0.03;
+
+// The search moves in whole strides, so that it returns to rows it has already tried.
+constexpr std::size_t kStrides = 69;
+constexpr std::size_t kNear = 3;  // strides between the ends of the answer: 4 points of 0..90%
+
+struct Interruption {};
+
+verdict::Condition condition_of(const std::string& until, const scenario::Scenario& scenario) {
+  verdict::Condition condition =
+      scenario::parse_condition(until, {"--until", 1, 1}, names(scenario.faults), checks::figures());
+  if (condition.is_rate() && scenario.publish.versions == 0)
+    throw InputError(
+        "the scenario has no writes; give --until a condition on its members, such as 'false_deaths == 0'");
+  if (!condition.is_rate() && scenario.programs.command.empty())
+    throw InputError(
+        "--until takes a condition on a rate or a latency, such as 'commit_rate >= 99%' or "
+        "'commit_latency.p99 <= 8s'");
+  return condition;
+}
+
+/// All runs of a row.
+struct Tried {
+  verdict::Demand demand;
+  std::uint64_t runs;
+  std::uint64_t never_entered;
+  std::uint64_t messages;
+
+  Tried& operator+=(const Tried& more) {
+    demand.rate += more.demand.rate;
+    demand.at_worst += more.demand.at_worst;
+    demand.at_best += more.demand.at_best;
+    runs += more.runs;
+    never_entered += more.never_entered;
+    messages += more.messages;
+    return *this;
+  }
+
+  Verdict verdict(double error = kError) const {
+    const verdict::Goal& goal = demand.goal;
+    if (goal.is_shown_high(demand.at_worst, error)) return goal.at_least ? Verdict::pass : Verdict::fail;
+    if (demand.at_best.shows_below(goal.bound, error)) return goal.at_least ? Verdict::fail : Verdict::pass;
+    return Verdict::inconclusive;
+  }
+
+  /// The likelier verdict, even if it is not sure.
+  Verdict likelier_verdict() const {
+    return demand.goal.looks_high(demand.rate) == demand.goal.at_least ? Verdict::pass : Verdict::fail;
+  }
+};
+
+class LimitSearch {
+ public:
+  /// `near`: how many of kStrides strides may remain between the row that holds and the one that fails.
+  LimitSearch(runner::Runner& runner, runner::WorkPlan& plan, std::size_t part,
+              const std::vector<Variant>& variants, const SearchOptions& options, std::size_t near)
+      : runner_(runner),
+        plan_(plan),
+        part_(part),
+        options_(options),
+        variants_(variants),
+        condition_(condition_of(options.until, variants.front().scenario)),
+        last_(variants.size() - 1),
+        strides_(std::min(kStrides, last_)),
+        near_(std::max<std::size_t>(1, near * strides_ / kStrides)) {
+    const std::uint64_t versions = variants.front().scenario.publish.versions;
+    plan_.expect(part_, options.few_runs ? kRunsOfASearch : kMostWork / kWorkOfAVersion / versions);
+  }
+
+  /// A new search with the same options, as the next part of the plan.
+  LimitSearch of_other_rows(const std::vector<Variant>& variants, std::size_t near) const {
+    return {runner_, plan_, part_ + 1, variants, options_, near};
+  }
+
+  /// Returns false if it was interrupted. `rows` has what was tried in any case.
+  bool run() {
+    try {
+      look_around();
+      do {
+        goes_by_likelihood() ? make_steady() : make_sure();
+      } while (!spent() && close_in());
+      return true;
+    } catch (const Interruption&) {
+      return false;
+    }
+  }
+
+  std::vector<report::LimitRow> rows() const {
+    std::vector<report::LimitRow> all;
+    for (const auto& [row, tried] : tried_) {
+      const verdict::CommitRate& rate = tried.demand.rate;
+      report::LimitRow& shown = all.emplace_back(batches_.at(row));
+      shown.value = variants_[row].settings.front().value;
+      shown.versions = rate.versions();
+      shown.committed = rate.committed();
+      shown.verdict = verdict_at(row);
+      shown.never_entered = tried.never_entered;
+      shown.sure = is_sure(row);
+    }
+    return all;
+  }
+
+  /// The last row on the side where the condition holds, if there is one breaking point.
+  std::optional<std::size_t> holds_at() const {
+    const auto gap = this->gap();
+    if (!gap) return {};
+    return verdict_at(gap->first) == Verdict::pass ? gap->first : gap->second;
+  }
+
+  /// Whether versions share messages, but count as independent.
+  bool ignores_coupling() const { return are_coupled_ && goes_by_likelihood(); }
+
+  /// Messages a version.
+  double messages_at(std::size_t row) {
+    if (!tried_.contains(row)) measure(row);
+    const Tried& tried = tried_.at(row);
+    return static_cast<double>(tried.messages) / static_cast<double>(tried.demand.rate.versions());
+  }
+
+ private:
+  void look_around() {
+    const std::size_t parts = std::min(options_.few_runs ? kFewFirstParts : kFirstParts, strides_);
+    for (std::size_t i = 0; i <= parts; ++i) measure(row_at(i * strides_ / parts));
+  }
+
+  /// Adds runs until every row that may break the pattern has a verdict.
+  void make_sure() {
+    while (!spent()) {
+      const std::vector<std::size_t> unknown = stretches().unknown;
+      const std::vector<std::size_t> rows = tried_rows();
+      bool any = false;
+      for (const std::size_t i : unknown) any |= measure(least_known_around(rows, i));
+      if (!any) return;
+    }
+  }
+
+  /// Few runs may suggest by chance that the verdict changes more than once. Then adds runs.
+  void make_steady() {
+    while (!spent() && stretches().all.size() > 2) {
+      std::optional<std::size_t> least;
+      for (const auto& [row, tried] : tried_)
+        if (!is_sure(row) && (!least || tried.runs < tried_.at(*least).runs)) least = row;
+      if (!least || !measure(*least)) return;
+    }
+  }
+
+  /// Returns the row or neighbour that has the fewest runs. If few runs decided a neighbour by chance,
+  /// the row between seems to break the pattern.
+  std::size_t least_known_around(const std::vector<std::size_t>& rows, std::size_t i) const {
+    const auto first = rows.begin() + static_cast<std::ptrdiff_t>(i > 0 ? i - 1 : 0);
+    const auto last = rows.begin() + static_cast<std::ptrdiff_t>(std::min(i + 2, rows.size()));
+    return *std::min_element(first, last, [this](std::size_t one, std::size_t other) {
+      return tried_.at(one).runs < tried_.at(other).runs;
+    });
+  }
+
+  /// Takes the next step towards the answer. Returns false if there is nothing more to do.
+  bool close_in() {
+    const auto gap = this->gap();
+    const bool is_wide = gap && stride_of(gap->second) - stride_of(gap->first) > near_;
+    if (is_wide && measure_around_turn(gap->first, gap->second)) return true;
+    if (goes_by_likelihood()) return make_ends_sure();
+    return confirm_ends() || (gap && look_for_a_jump(gap->first, gap->second));
+  }
+
+  /// Estimates where the rate meets its bound, and tries the two ends of an answer around that point. Returns
+  /// false if many runs have left both of them open.
+  bool measure_around_turn(std::size_t low, std::size_t high) {
+    const std::size_t from = stride_of(low);
+    const std::size_t to = stride_of(high);
+    const double stride = turn(low, high) * static_cast<double>(strides_) / static_cast<double>(last_);
+    const double start = std::round(stride - static_cast<double>(near_) / 2);
+    const auto begin = static_cast<std::size_t>(
+        std::clamp(start, static_cast<double>(from), static_cast<double>(to - near_)));
+    bool any = false;
+    for (const std::size_t end : {begin, begin + near_}) {
+      const std::size_t row = row_at(end);
+      if (end <= from || end >= to || (goes_by_likelihood() && tried_.contains(row) && is_left_open(row)))
+        continue;
+      any |= measure(row);
+    }
+    return any;
+  }
+
+  /// Estimates where the rate meets its bound between two rows. Assumes that the log-odds of the rate lie
+  /// on a straight line, and fits the line to all runs between the rows by weighted least squares.
+  double turn(std::size_t low, std::size_t high) const {
+    const double bound = tried_.at(low).demand.goal.bound;
+    double weights = 0, x = 0, y = 0, xx = 0, xy = 0;
+    for (auto at = tried_.find(low); at != tried_.end() && at->first <= high; ++at) {
+      const verdict::CommitRate& rate = at->second.demand.rate;
+      const double good = static_cast<double>(rate.committed()) + 0.5;
+      const double bad = static_cast<double>(rate.versions() - rate.committed()) + 0.5;
+      const double weight = good * bad / (good + bad);
+      const auto row = static_cast<double>(at->first - low);
+      const double above = std::log(good / bad) - std::log(bound / (1 - bound));
+      weights += weight;
+      x += weight * row;
+      y += weight * above;
+      xx += weight * row * row;
+      xy += weight * row * above;
+    }
+    const double slope = (weights * xy - x * y) / (weights * xx - x * x);
+    const double found = static_cast<double>(low) + (x - y / slope) / weights;
+    return std::clamp(found, static_cast<double>(low), static_cast<double>(high));
+  }
+
+  /// Adds runs to one end of the answer if its verdict is not sure. Returns whether it did. For all other
+  /// rows, which are farther from the breaking point, a few runs are enough.
+  bool make_ends_sure() {
+    const auto gap = this->gap();
+    const auto [low, high] = gap.value_or(std::pair(tried_.begin()->first, tried_.rbegin()->first));
+    for (const std::size_t end : {low, high}) {
+      if (!is_sure(end) && !is_left_open(end) && measure(end)) return true;
+    }
+    return false;
+  }
+
+  /// Adds runs to rows where the verdict changes, if they have few. Returns whether it did.
+  bool confirm_ends() {
+    const std::vector<verdict::Stretch> all = stretches().all;
+    const std::vector<std::size_t> rows = tried_rows();
+    bool few = false;
+    for (std::size_t i = 1; i < all.size(); ++i) {
+      for (const std::size_t end : {rows[all[i - 1].last], rows[all[i].first]}) {
+        if (tried_.at(end).demand.rate.versions() >= kSureVersions) continue;
+        few |= measure(end);
+      }
+    }
+    return few;
+  }
+
+  /// Tries the row in the middle if none between the two was tried. If the rate jumps there, few runs show
+  /// on which side of the jump a row is.
+  bool look_for_a_jump(std::size_t low, std::size_t high) {
+    if (high - low == 1 || tried_.upper_bound(low)->first != high) return false;
+    measure((low + high) / 2);
+    return true;
+  }
+
+  /// Whether rows far from the breaking point need no certain verdict: it would take too many runs.
+  bool goes_by_likelihood() const { return options_.few_runs || (are_coupled_ && !share_fate_); }
+
+  /// Versions that share messages are not independent. It would take hundreds of runs to show that 99 % of
+  /// them commit. So here they count as independent all the same.
+  Verdict sure_verdict(std::size_t row) const {
+    const Tried& tried = tried_.at(row);
+    const Verdict verdict = tried.verdict();
+    if (verdict != Verdict::inconclusive || !goes_by_likelihood() || !tried.demand.goal.at_least)
+      return verdict;
+    const verdict::CommitRate& rate = tried.demand.at_worst;
+    const double chance =
+        verdict::binomial_at_least(rate.committed(), rate.versions(), tried.demand.goal.bound);
+    if (chance <= kError) return Verdict::pass;
+    const verdict::CommitRate& best = tried.demand.at_best;
+    const double chance_of_less =
+        verdict::binomial_at_most(best.committed(), best.versions(), tried.demand.goal.bound);
+    return !options_.few_runs && chance_of_less <= kError ? Verdict::fail : verdict;
+  }
+
+  bool is_sure(std::size_t row) const { return sure_verdict(row) != Verdict::inconclusive; }
+
+  /// Whether even many runs did not make the verdict sure.
+  bool is_left_open(std::size_t row) const {
+    return !is_sure(row) && tried_.at(row).runs >= (options_.few_runs ? 2 : 8) * first_runs(row);
+  }
+
+  /// The verdict that the search works with. Where it goes by likelihood, that is the likelier verdict, until
+  /// many runs have left it open.
+  Verdict verdict_at(std::size_t row) const {
+    constexpr double kSeemingly = 0.25;
+    if (goes_by_likelihood() && !is_sure(row) && !is_left_open(row)) return tried_.at(row).likelier_verdict();
+    const bool may_seem = !goes_by_likelihood() && (spent() || is_full(row)) && !is_sure(row);
+    return may_seem ? tried_.at(row).verdict(kSeemingly) : sure_verdict(row);
+  }
+
+  verdict::Stretches stretches() const {
+    std::vector<Verdict> verdicts;
+    verdicts.reserve(tried_.size());
+    for (const auto& [row, tried] : tried_) verdicts.push_back(verdict_at(row));
+    return verdict::stretches(verdicts);
+  }
+
+  std::vector<std::size_t> tried_rows() const {
+    std::vector<std::size_t> rows;
+    rows.reserve(tried_.size());
+    for (const auto& [row, tried] : tried_) rows.push_back(row);
+    return rows;
+  }
+
+  /// The two rows between which the verdict changes, if it changes once.
+  std::optional<std::pair<std::size_t, std::size_t>> gap() const {
+    const std::vector<verdict::Stretch> all = stretches().all;
+    if (all.size() != 2) return {};
+    const std::vector<std::size_t> rows = tried_rows();
+    return std::pair(rows[all.front().last], rows[all.back().first]);
+  }
+
+  std::size_t row_at(std::size_t stride) const { return stride * last_ / strides_; }
+  std::size_t stride_of(std::size_t row) const { return (row * strides_ + last_ - 1) / last_; }
+  bool is_full(std::size_t row) const { return tried_.at(row).runs >= options_.max_runs; }
+  bool spent() const { return work_ >= kMostWork; }
+
+  std::uint64_t first_runs(std::size_t row) const {
+    const std::uint64_t versions = variants_[row].scenario.publish.versions;
+    return (kFirstVersions + versions - 1) / versions;
+  }
+
+  /// Adds runs to a row: first the usual number, later a quarter more each time. If runs are expensive, it
+  /// begins with two. Returns false if the row already has the most runs that it may have.
+  bool measure(std::size_t row) {
+    constexpr std::uint64_t kLook = 2;
+    const std::uint64_t first = first_runs(row);
+    const std::uint64_t runs = tried_.contains(row) ? tried_.at(row).runs : 0;
+    const std::uint64_t usual = runs < first ? first - runs : std::max(first, runs / 4);
+    const std::uint64_t wanted = runs == 0 && options_.few_runs ? std::min(first, kLook) : usual;
+    const std::uint64_t more = std::min(wanted, options_.max_runs - runs);
+    if (more > 0) add_runs(row, more);
+    return more > 0;
+  }
+
+  /// Every row has its own seeds, so that chance does not affect all rows in the same way.
+  void add_runs(std::size_t row, std::uint64_t runs) {
+    constexpr std::uint64_t kSeeds = 1'000'000;
+    const auto before = tried_.find(row);
+    scenario::Scenario scenario = variants_[row].scenario;
+    scenario.seed += row * kSeeds + (before == tried_.end() ? 0 : before->second.runs);
+    const Setting& setting = variants_[row].settings.front();
+    runner::Progress progress(plan_, part_, runs, report::named(setting.key, setting.value));
+    const auto outcome = runner::run_merged(runner_, scenario, static_cast<std::uint32_t>(runs), progress);
+    if (!outcome) throw Interruption();
+    are_coupled_ |= outcome->unit == metrics::Unit::run;
+    share_fate_ |= std::ranges::any_of(outcome->faults, &metrics::Evidence::shared);
+    const Tried more = {verdict::demand(condition_, *outcome), runs,
+                        metrics::summarize(*outcome).never_entered, outcome->messages.sent};
+    add_batch(scenario, *outcome, batches_[row]);
+    if (before == tried_.end())
+      tried_.emplace(row, more);
+    else
+      before->second += more;
+    const bool is_quick = scenario.gossip.protocol == "push" && scenario.publish.entries == 0;
+    work_ +=
+        (is_quick ? 1 : kWorkOfOtherMessages) * more.messages + kWorkOfAVersion * more.demand.rate.versions();
+    if (options_.few_runs) work_ += runs * (kMostWork / kRunsOfASearch);
+    runs_ += runs;
+    plan_.expect(part_, runs_ * kMostWork / std::max<std::uint64_t>(work_, 1));
+  }
+
+  runner::Runner& runner_;
+  runner::WorkPlan& plan_;
+  std::size_t part_;
+  const SearchOptions& options_;
+  const std::vector<Variant>& variants_;
+  verdict::Condition condition_;
+  std::size_t last_;
+  std::size_t strides_;
+  std::size_t near_;
+  std::map<std::size_t, Tried> tried_;
+  std::map<std::size_t, report::LimitRow> batches_;
+  std::uint64_t runs_ = 0;
+  std::uint64_t work_ = 0;
+  bool are_coupled_ = false;  // versions share messages
+  bool share_fate_ = false;   // a fault draws something for a whole run, so only runs are independent
+};
+
+/// The same rows with the fanout increased by one. Empty if that makes no sense.
+std::vector<Variant> with_next_fanout(const std::string& key, const std::vector<Variant>& rows) {
+  std::vector<Variant> next;
+  if (rows.front().scenario.gossip.has("retransmit")) return next;  // the fanout adds no sends there
+  if (key == "gossip.fanout" || !rows.front().scenario.programs.command.empty()) return next;
+  for (const Variant& row : rows) {
+    const auto more = triage::with_one_more("fanout", row.scenario);
+    if (!more) return {};
+    next.push_back({row.settings, *more});
+  }
+  return next;
+}
+
+/// Searches again with the next fanout. Compares the cost at the last row where the condition holds with
+/// the present fanout.
+std::optional<report::NextFanout> next_fanout(LimitSearch& search, const std::vector<Variant>& more) {
+  const auto row = search.holds_at();
+  if (!row || more.empty()) return {};
+  LimitSearch next = search.of_other_rows(more, 2 * kNear);
+  if (!next.run()) return {};
+  try {
+    return report::NextFanout{more.front().scenario.gossip.get<std::uint64_t>("fanout"), next.rows(),
+                              next.messages_at(*row) / search.messages_at(*row)};
+  } catch (const Interruption&) {
+    return {};  // the search itself has its answer
+  }
+}
+
+void explain_faults(const std::vector<Variant>& rows, report::Limit& limit) {
+  metrics::Losses total;
+  for (const report::LimitRow& row : limit.rows) metrics::add(total, row.losses);
+  limit.varies_loss = report::is_loss_key(limit.key, rows.front().scenario);
+  limit.loss = report::loss_legend({&rows.front().scenario, &rows.back().scenario}, {limit.key}, total);
+  // The answer may claim only those faults that hit wherever the condition holds.
+  const bool ever_holds = std::ranges::count(limit.rows, Verdict::pass, &report::LimitRow::verdict) > 0;
+  for (const scenario::Fault& fault : rows.front().scenario.faults) {
+    const auto lacks_it = [&](const report::LimitRow& row) {
+      return (row.verdict == Verdict::pass || !ever_holds) && !row.faults_that_hit.contains(fault.name);
+    };
+    if (!limit.key.starts_with("fault." + fault.name + ".") && std::ranges::none_of(limit.rows, lacks_it))
+      limit.beside.push_back(quote(fault.name));
+  }
+}
+
+}  // namespace
+
+report::Limit search_limit(runner::Runner& runner, const std::string& key, const std::vector<Variant>& rows,
+                           const SearchOptions& options, runner::Listener& listener) {
+  const scenario::Scenario& scenario = rows.front().scenario;
+  report::Limit limit = {.scenario = scenario.name,
+                         .file = scenario.file,
+                         .world = scenario.world,
+                         .seed = scenario.seed,
+                         .nodes = scenario.cluster.nodes,
+                         .key = key,
+                         .until = options.until,
+                         .of_programs = !scenario.programs.command.empty()};
+
+  if (!condition_of(options.until, scenario).is_rate()) {
+    search_runs(runner, rows, options, listener, limit);
+    explain_faults(rows, limit);
+    return limit;
+  }
+  limit.goal = verdict::goal_of(condition_of(options.until, scenario));
+  runner::WorkPlan plan(listener, 2, runner::Estimate::at_most);
+  plan.finish(1);  // Only the answer shows whether a search with the next fanout follows.
+  LimitSearch search(runner, plan, 0, rows, options, kNear);
+  limit.interrupted = !search.run();
+  plan.finish(0);
+  limit.rows = search.rows();
+  explain_faults(rows, limit);
+  limit.coupled = search.ignores_coupling();
+  if (!limit.interrupted)
+    limit.unchecked = verdict::unchecked(rows[search.holds_at().value_or(0)].scenario).text();
+  if (options.next_fanout && !limit.interrupted)
+    limit.next = next_fanout(search, with_next_fanout(key, rows));
+  return limit;
+}
+
+void validate_search(const std::vector<Variant>& rows, const SearchOptions& options) {
+  if (!condition_of(options.until, rows.front().scenario).is_rate())
+    runner::validate(expecting_only(options.until, rows.front().scenario));
+}
+
+}  // namespace hearsay::compare

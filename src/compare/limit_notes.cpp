@@ -1,0 +1,47 @@
+#include "compare/limit_notes.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checks/judge.hpp"
+#include "checks/signature.hpp"
+
+namespace hearsay::compare {
+namespace {
+
+/// The condition of the search replaces the expectations. But a reader must still learn of a crash or the
+/// like.
+report::Notes notes_of_batch(const scenario::Scenario& scenario, const metrics::Outcome& batch) {
+  report::Result result = {scenario, batch, {}};
+  result.scenario.expectations.clear();
+  result.judgement = verdict::judge(result.scenario, batch);
+  report::Notes notes = report::notes_of(result);
+  for (const checks::Ruling& each : checks::judge(scenario, batch).all)
+    if (each.standing <= checks::Standing::known && !each.figure->is_loss)
+      notes.push_back({.text = fmt::format("{} does not hold with seed {}: {}", each.figure->expectation(),
+                                           batch.seed + each.finding.run, each.finding.text),
+                       .topic = checks::signature_of(each.finding),
+                       .gravity = each.figure->gravity});
+  std::erase_if(notes, [](const report::Note& note) { return note.topic == report::kTopicOfModel; });
+  return notes;
+}
+
+}  // namespace
+
+void add_batch(const scenario::Scenario& scenario, const metrics::Outcome& batch, report::LimitRow& row) {
+  row.runs += batch.runs;
+  row.clock_wait += batch.waited();
+  metrics::add(row.losses, report::losses_without_cuts(scenario, batch));
+  metrics::add(row.total_losses, metrics::losses_of(batch, scenario.programs.server.has_value()));
+  for (const metrics::Evidence& fault : batch.faults)
+    if (fault.hit > 0) row.faults_that_hit.insert(fault.name);
+  std::ranges::move(notes_of_batch(scenario, batch), std::back_inserter(row.notes));
+
+  // A rare fault may miss one batch, and hit another.
+  for (const std::string& fault : row.faults_that_hit)
+    std::erase_if(row.notes,
+                  [&](const report::Note& note) { return note.topic == report::topic_of_missed(fault); });
+}
+
+}  // namespace hearsay::compare

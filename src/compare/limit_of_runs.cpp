@@ -1,0 +1,136 @@
+#include "compare/limit_of_runs.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <numeric>
+#include <optional>
+
+#include "base/errors.hpp"
+#include "checks/kinds.hpp"
+#include "compare/limit_notes.hpp"
+#include "report/comparison_cells.hpp"
+#include "verdict/stretches.hpp"
+
+namespace hearsay::compare {
+namespace {
+
+class SearchOfRuns {
+ public:
+  SearchOfRuns(runner::Runner& runner, const std::vector<Variant>& variants, const SearchOptions& options,
+               runner::Listener& listener)
+      : runner_(runner),
+        variants_(variants),
+        options_(options),
+        plan_(listener, 1, runner::Estimate::at_most),
+        last_(variants.size() - 1) {
+    plan_.expect(0, kRunsOfASearch);
+  }
+
+  /// Returns false if it was interrupted.
+  bool run() {
+    constexpr std::size_t kParts = 4;
+    for (std::size_t i = 0; i <= kParts; ++i)
+      if (const std::size_t row = i * last_ / kParts; !tried_.contains(row) && !add_runs(row)) return false;
+    for (std::optional<std::size_t> row = next(); row && runs_ < kRunsOfASearch; row = next())
+      if (!add_runs(*row)) return false;
+    return true;
+  }
+
+  std::vector<report::LimitRow> rows() const {
+    std::vector<report::LimitRow> all;
+    all.reserve(tried_.size());
+    for (const auto& [row, tried] : tried_) all.push_back(tried);
+    return all;
+  }
+
+ private:
+  bool needs_runs(std::size_t row) const {
+    const report::LimitRow& tried = tried_.at(row);
+    return tried.verdict == verdict::Verdict::pass && tried.runs < std::min(kRunsToHold, options_.max_runs);
+  }
+
+  /// The row to try next; nothing: the search has its answer.
+  std::optional<std::size_t> next() const {
+    constexpr std::size_t kFineness = 23;  // 4 points of 0..90%
+    std::vector<std::size_t> places;
+    places.reserve(tried_.size());
+    for (const auto& [row, tried] : tried_) places.push_back(row);
+    const std::vector<verdict::Stretch> all = report::stretches(rows()).all;
+    if (all.size() == 2) {
+      const std::size_t low = places[all.front().last];
+      const std::size_t high = places[all.back().first];
+      if (high - low > std::max<std::size_t>(last_ / kFineness, 1) && !tried_.contains((low + high) / 2))
+        return (low + high) / 2;
+    }
+    for (const verdict::Stretch& stretch : all) {
+      if ((all.size() == 1 || &stretch != &all.back()) && needs_runs(places[stretch.last]))
+        return places[stretch.last];
+      if ((all.size() == 1 || &stretch != &all.front()) && needs_runs(places[stretch.first]))
+        return places[stretch.first];
+    }
+    return {};
+  }
+
+  /// Every row has its own seeds, so that chance does not affect all rows in the same way.
+  bool add_runs(std::size_t row) {
+    constexpr std::uint64_t kSeeds = 1'000'000;
+    constexpr std::uint64_t kAtOnce = 4;
+    const Setting& setting = variants_[row].settings.front();
+    report::LimitRow tried = tried_.contains(row) ? tried_.at(row) : report::LimitRow{setting.value};
+    scenario::Scenario scenario = expecting_only(options_.until, variants_[row].scenario);
+    scenario.seed += row * kSeeds + tried.runs;
+    const auto runs = static_cast<std::uint32_t>(std::min(kAtOnce, options_.max_runs - tried.runs));
+    runner::Progress progress(plan_, 0, runs, report::named(setting.key, setting.value));
+    const auto outcome = runner::run_merged(runner_, scenario, runs, progress);
+    if (!outcome) return false;
+    const auto count = [&](verdict::Verdict least) {
+      const auto held =
+          verdict::runs_that_hold(scenario, 0, *outcome, least).value_or(std::vector<std::uint64_t>());
+      return std::accumulate(held.begin(), held.end(), std::uint64_t{0});
+    };
+    runs_ += runs;
+    add_batch(variants_[row].scenario, *outcome, tried);
+    tried.held += count(verdict::Verdict::pass);
+    const checks::Figure* figure = scenario.expectations.front().condition.figure;
+    const auto per =
+        figure != nullptr && outcome->programs ? outcome->programs->tally_of(figure->per) : std::nullopt;
+    tried.watched += per ? per->sum : outcome->duration;
+    if (count(verdict::Verdict::inconclusive) < runs)
+      tried.verdict = verdict::Verdict::fail;
+    else if (tried.held > 0)
+      tried.verdict = verdict::Verdict::pass;
+    else if (tried_.empty())
+      throw InputError(fmt::format("--until: no run shows that metric: {}",
+                                   verdict::judge(scenario, *outcome).expectations.front().why));
+    tried_.insert_or_assign(row, tried);
+    return true;
+  }
+
+  runner::Runner& runner_;
+  const std::vector<Variant>& variants_;
+  const SearchOptions& options_;
+  runner::WorkPlan plan_;
+  std::size_t last_;
+  std::map<std::size_t, report::LimitRow> tried_;
+  std::uint32_t runs_ = 0;
+};
+
+}  // namespace
+
+scenario::Scenario expecting_only(const std::string& until, scenario::Scenario scenario) {
+  scenario.expectations = {
+      scenario::expectation_that(until, {"--until", 1, 1}, names(scenario.faults), checks::figures())};
+  return scenario;
+}
+
+void search_runs(runner::Runner& runner, const std::vector<Variant>& rows, const SearchOptions& options,
+                 runner::Listener& listener, report::Limit& limit) {
+  SearchOfRuns search(runner, rows, options, listener);
+  limit.of_runs = true;
+  limit.interrupted = !search.run();
+  limit.rows = search.rows();
+}
+
+}  // namespace hearsay::compare

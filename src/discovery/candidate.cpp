@@ -1,0 +1,102 @@
+#include "discovery/candidate.hpp"
+
+#include <algorithm>
+
+#include "base/errors.hpp"
+#include "base/unicode.hpp"
+#include "discovery/probes.hpp"
+#include "scenario/bound.hpp"
+#include "scenario/groups.hpp"
+
+namespace hearsay::discovery {
+namespace {
+
+using scenario::Member;
+using scenario::Table;
+
+/// Returns the [nodes] of a shipped description for one node: with its ports, and without what it cannot
+/// answer.
+Table requests_for(Table asks, const Access& access) {
+  const std::int64_t usual = std::get<std::int64_t>(asks.find("port")->node.value);
+  const auto is_out_of_reach = [&](Member& request) {
+    Table* const table = std::get_if<Table>(&request.node.value);
+    if (table == nullptr || (table->find("http") == nullptr && table->find("send") == nullptr)) return false;
+    Member* const port = table->find("port");
+    const auto own = access.ports.find(port == nullptr ? usual : std::get<std::int64_t>(port->node.value));
+    if (own != access.ports.end() && port != nullptr) port->node.value = own->second;
+    return own == access.ports.end();
+  };
+  const bool needs_identity = asks.find("identity") != nullptr;
+  for (const char* const key : {"invariants", "actions", "roles"})
+    std::erase_if(asks.table_at(key).members, [&](Member& each) {
+      return is_out_of_reach(each) || access.refused.contains(key + ('.' + each.key));
+    });
+  std::erase_if(asks.members, is_out_of_reach);
+  std::erase_if(asks.members, [&](const Member& each) {
+    return access.refused.contains(each.key) ||
+           (each.node.as<Table>() != nullptr && each.node.as<Table>()->members.empty());
+  });
+  if (asks.find("write") == nullptr) asks.erase("read");
+  if (needs_identity && asks.find("identity") == nullptr) asks.erase("members");
+  access.ports.contains(usual) ? static_cast<void>(asks.set("port", access.ports.at(usual)))
+                               : asks.erase("port");
+  scenario::merge_nodes(asks, Table(access.keys));
+  return asks;
+}
+
+/// Replaces the name of each set of nodes by their ids. If a set is empty, the invariant survives no death.
+/// Without groups, all nodes are alike, and their number may vary.
+void name_needed_nodes(Table& invariant, const std::map<NodeId, Access>& accesses, bool has_groups) {
+  for (const char* const key : {"needs_all", "needs_any", "needs_quorum"}) {
+    const scenario::Text* const set = invariant.find_text(key);
+    if (set == nullptr) continue;
+    scenario::Array ids;
+    for (const auto& [node, access] : accesses)
+      if (access.selected_by.contains(set->text)) ids.push_back({{}, std::int64_t{node}});
+    invariant.erase(key);
+    if (ids.empty() || !has_groups)
+      invariant.set_text(ids.empty() ? "needs_all" : key, "*");
+    else
+      invariant.set(key, std::move(ids));
+  }
+}
+
+/// Returns the recovery period that a node needs, and takes out the values that only this uses.
+std::optional<Duration> take_quiet(const Table& shipped, Table& asks) {
+  const scenario::Text* const sum = shipped.find_text("quiet");
+  if (sum == nullptr) return {};
+  scenario::Values values;
+  std::erase_if(asks.table_at("values").members, [&](const Member& each) {
+    return sum->text.find('{' + each.key + '}') != std::string::npos &&
+           values.emplace(each.key, each.node.as<scenario::Text>()->text).second;
+  });
+  const std::optional<scenario::Bound> bound = scenario::bound_with(values, nullptr).read({{}, *sum}).value;
+  return bound ? std::optional(bound->time) : std::nullopt;
+}
+
+}  // namespace
+
+Candidate probed(runner::Runner& runner, const Table& tree, const scenario::Scenario& read,
+                 const KnownServer& known, const std::vector<NodeId>& nodes, const Services& services) {
+  Candidate server = {std::string(known.program), asking_of(known)};
+  Table& usual = server.shipped.table_at("nodes");
+  const std::int64_t port = std::get<std::int64_t>(usual.find("port")->node.value);
+  const std::map<NodeId, Access> accesses = probe(runner, tree, read, server.shipped, nodes, services);
+  for (Member& each : usual.table_at("invariants").members)
+    name_needed_nodes(std::get<Table>(each.node.value), accesses, read.programs.groups_differ);
+  for (const auto& [node, access] : accesses)
+    if (Table asks = requests_for(usual, access);
+        asks.find("members") != nullptr || asks.find("write") != nullptr) {
+      if (!access.refusal.empty())
+        throw CannotRun(printable(name_of_service(read, node)) + ": " + access.refusal);
+      server.caveats.insert(access.caveats.begin(), access.caveats.end());
+      server.quiet = std::max(server.quiet, take_quiet(server.shipped, asks));
+      server.has_refused_checks |= !access.refused.empty();
+      server.asks[node] = std::move(asks);
+      server.is_as_shipped &= !access.needs_credentials && !scenario::server_of(read.programs, node).login &&
+                              access.ports.contains(port) && access.ports.at(port) == port;
+    }
+  return server;
+}
+
+}  // namespace hearsay::discovery

@@ -1,0 +1,216 @@
+#include "discovery/completion.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/unicode.hpp"
+#include "discovery/calm_run.hpp"
+#include "discovery/drafting/first_look.hpp"
+#include "discovery/recognition.hpp"
+#include "discovery/services.hpp"
+#include "runner/load.hpp"
+#include "scenario/compose/networks.hpp"
+#include "scenario/fault_writer.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/load.hpp"
+#include "scenario/mount_date.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::discovery {
+namespace {
+
+using Notices = std::vector<std::string>;
+
+bool has_requests(const scenario::Server& server) {
+  return server.members || server.write || server.agree ||
+         server.invariants.size() > server.invariants.count(std::string(scenario::kHealthcheck));
+}
+
+/// Only later releases say in a kept test which signature must be absent.
+bool is_kept_by_release_07(const scenario::Table& tree, const scenario::Scenario& read) {
+  const scenario::Member* const run = tree.find("run");
+  return run != nullptr && run->node.as<scenario::Table>() != nullptr &&
+         run->node.as<scenario::Table>()->find("exact_seed") != nullptr &&
+         !scenario::is_regression_test(read);
+}
+
+/// A test that release 0.7 has kept repeats an exact run, so it keeps the date and the addresses of that
+/// release.
+void set_date_and_addresses(Completion& done, const scenario::Scenario& read) {
+  scenario::Table& nodes = done.tree.table_at("nodes");
+  const auto is_composed = [&](const char* key) {
+    return nodes.find(key) != nullptr && scenario::is_yaml(nodes.find(key)->where.file);
+  };
+  if (!read.programs.server.value().one_host)
+    nodes.set_missing("subnet", scenario::node_of(scenario::compose::kUsualSubnet).value);
+  if (is_kept_by_release_07(done.tree, read)) {
+    if (is_composed("subnet"))
+      nodes.set_text("subnet", scenario::has_fixed_addresses(read.programs)
+                                   ? nodes.table_at("subnet").find_text("network")->text
+                                   : scenario::compose::kUsualSubnet);
+  } else if (is_composed("group") && nodes.find("date") == nullptr) {
+    nodes.set_text("date", scenario::kDateOfMounts);
+    if (const std::optional<scenario::Date> date = scenario::date_after_mounts(nodes))
+      done.notices.push_back(
+          fmt::format("The clocks start at {} UTC, after the newest mounted file", date->text));
+  }
+}
+
+void tell_of_missing_healthchecks(Notices& notices, scenario::Table& tree, const scenario::Scenario& read) {
+  for (const NodeId node : nodes_with_images(read))
+    for (const auto& [name, dependency] : container_of(read, node).dependencies)
+      for (const NodeId other : nodes_with_images(read)) {
+        if (dependency != scenario::Dependency::healthy ||
+            !scenario::selects(read.programs.names.at(name), other))
+          continue;
+        scenario::Table service = table_of_node(tree, read, other);
+        const scenario::Member* const check = service.table_at("invariants").find(scenario::kHealthcheck);
+        const bool is_written = scenario::server_of(read.programs, other)
+                                    .invariants.contains(std::string(scenario::kHealthcheck));
+        if (!is_written && (check == nullptr || check->node.as<bool>() != nullptr))
+          notices.push_back(printable(
+              fmt::format("{}: {} has no healthcheck, so Docker would not start a service that waits "
+                          "until it is healthy. Hearsay waits until it is ready",
+                          read.file, name)));
+      }
+}
+
+/// Returns 0 if it has none.
+std::uint16_t lasting_port_of(const metrics::Programs::Service& service, NodeId node) {
+  for (const std::set<std::uint16_t>* ports : {&service.tcp, &service.udp})
+    if (const auto port = std::ranges::find_if_not(
+            *ports, [node](std::uint16_t each) { return drafting::is_chosen_by_chance(each, node); });
+        port != ports->end())
+      return *port;
+  return 0;
+}
+
+/// Says which node is which service, and what the first run has shown of it. `services` is empty if that run
+/// failed.
+void tell_of_services(Notices& notices, const scenario::Scenario& read, const Services& services) {
+  std::vector<std::string> all;
+  for (const NodeId node : nodes_with_images(read))
+    all.push_back(fmt::format("node {} is {}{}", node, name_of_service(read, node),
+                              services.empty()                 ? ""
+                              : services[node].has_finished    ? " (a job, since it exits with 0)"
+                              : services[node].senders.empty() ? " (no other node talks to it by itself)"
+                                                               : ""));
+  if (read.programs.groups_differ)
+    notices.push_back(printable(fmt::format("{}: {}", read.file, fmt::join(all, ", "))));
+}
+
+bool is_silent(const Services& services) {
+  return std::ranges::none_of(services, [](const auto& each) {
+    return each.has_crashed || (!each.senders.empty() && !each.has_finished);
+  });
+}
+
+[[noreturn]] void refuse_silence(const scenario::Scenario& read) {
+  std::set<std::string> names;
+  for (const NodeId node : nodes_with_images(read))
+    names.insert(container_of(read, node).image.substr(0, container_of(read, node).image.rfind('#')));
+  throw CannotRun(
+      printable(fmt::format("the containers of {} sent each other no packet in a run without faults, so they "
+                            "form no cluster. Do their "
+                            "commands or variables name their peers?",
+                            fmt::join(names, ", "))));
+}
+
+void note_job(scenario::Table& service) {
+  service.set("member", false);
+  for (const char* const key :
+       {"write", "read", "agree", "invariants", "roles", "actions", "setup", "ready", "identity"})
+    service.set(key, false);
+}
+
+/// A job cannot answer requests, so the first look makes none but the healthcheck.
+void keep_only_the_start(scenario::Table& service) {
+  for (const char* const key : {"write", "delete", "read", "members", "agree", "roles", "actions", "remove",
+                                "join", "leave", "setup", "owned"})
+    service.erase(key);
+  std::erase_if(service.table_at("invariants").members,
+                [](const scenario::Member& each) { return each.key != scenario::kHealthcheck; });
+}
+
+/// A cluster that does not form gets no writes and no operations. A scenario that needs them is not to blame.
+void refuse_if_invalid_and_unformed(runner::Runner& runner, const scenario::Table& tree) {
+  const std::string within = "nodes.start_within=2m";
+  try {
+    runner::load_text(scenario::to_toml(tree), "the scenario", {within});
+  } catch (const InputError&) {
+    if (const Trouble trouble = trouble_of(runner, without_faults(tree), {"run.length=10s", within});
+        !trouble.has_run() && !trouble.writes_fail)
+      throw CannotRun(trouble.why);
+  }
+}
+
+void add_what_a_run_shows(runner::Runner& runner, Completion& done, const scenario::Scenario& read,
+                          const HasProgram& has_program) {
+  scenario::Table& tree = done.tree;
+  Notices& notices = done.notices;
+  scenario::Table bare = tree;
+  for (NodeId node = 0; node < read.cluster.nodes; ++node)
+    for (scenario::Table* const table : {&bare.table_at("nodes"), &table_of_node(bare, read, node)})
+      if (scenario::server_of(read.programs, node).container) keep_only_the_start(*table);
+  const auto look = [&](const std::string& length) {
+    try {
+      return services_after(runner, bare, read, length);
+    } catch (const CannotRun&) {
+      tell_of_services(notices, read, {});
+      throw;
+    }
+  };
+  const auto may_still_end = [](const metrics::Programs::Service& each) {
+    return !each.has_finished && !each.has_crashed && each.tcp.empty() && each.udp.empty();
+  };
+  Services services = look("1m");
+  if (std::ranges::any_of(services, may_still_end)) services = look("5m");
+  tell_of_services(notices, read, services);
+  for (const NodeId node : nodes_with_images(read)) {
+    scenario::Table& service = table_of_node(tree, read, node);
+    const bool is_job = container_of(read, node).is_job.value_or(services.at(node).has_finished);
+    service.table_at("container").set_missing("job", is_job);
+    service.table_at("container").set("first_run", false);
+    if (is_job) note_job(service);
+    if (const std::uint16_t port = lasting_port_of(services[node], node);
+        port != 0 && tree.table_at("nodes").find("port") == nullptr)
+      service.set_missing("port", std::int64_t{port});
+  }
+  if (has_requests(read.programs.server.value())) return;
+  const Recognized known = recognize(runner, done, read, {services, is_silent(services), has_program});
+  if (known == Recognized::with_checks) refuse_if_invalid_and_unformed(runner, tree);
+  if (known == Recognized::without_checks)
+    notices.emplace_back(
+        R"(The containers run a known server, but fewer than two of them answer its requests for a cluster. If they need a password, give it in "login" or "headers" of a description)");
+  if (known != Recognized::with_checks && is_silent(services)) refuse_silence(read);
+  if (known != Recognized::nothing) return;
+  notices.push_back(
+      "Hearsay checks only crashes, hangs, restart loops, healthchecks, traffic storms and lasting splits. "
+      "It does not see whether nodes agree on their members, or whether writes arrive. A description that "
+      "has \"members\", or \"write\" and \"read\", adds that; `hearsay init` drafts one from a compose file");
+}
+
+}  // namespace
+
+Completion complete(runner::Runner& runner, Completion done, const scenario::Scenario& read,
+                    const HasProgram& has_program) {
+  if (std::ranges::none_of(nodes_with_images(read),
+                           [&](NodeId node) { return container_of(read, node).needs_first_run; }))
+    return done;
+  tell_of_missing_healthchecks(done.notices, done.tree, read);
+  set_date_and_addresses(done, read);
+  try {
+    add_what_a_run_shows(runner, done, read, has_program);
+  } catch (const CannotRun& error) {
+    done.refusal = error.what();
+  }
+  return done;
+}
+
+}  // namespace hearsay::discovery

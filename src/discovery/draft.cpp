@@ -1,0 +1,291 @@
+#include "discovery/draft.hpp"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <ctime>
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "discovery/calm_run.hpp"
+#include "discovery/drafted_requests.hpp"
+#include "host/private_paths.hpp"
+#include "runner/interrupt.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::discovery {
+namespace {
+
+using Ports = std::vector<std::uint16_t>;
+
+constexpr std::string_view kDraft = R"(# A server, for Hearsay. On a virtual machine, it listened on {ports}.
+# Edit this file, then run it without faults, and then under many:
+#     {hearsay} run {file}
+#     {hearsay} try {file}
+{cluster}
+[nodes]
+# The command must tell each node where it is, and who the others are:
+# {{address}}, {{port}}, {{name}}, {{id}}, and {{dir}}, its data directory. A word with {{peer}} is
+# repeated for each other node: --join={{peer}}:{{port}}. {{peers}} lists them all.
+# {{founder:--bootstrap}} appears only at the bootstrap node's first start.
+{remarks}command = {command}
+{port:<30} # where it takes client requests
+{shape}{date:<30} # what the clocks show at the start
+{headers}
+# How to write to a node, and how to read which writes it has.
+{versions}
+# Which peers a node marks as alive. With this, "write" and "read" may be left out.
+{members}
+
+# ready = {{ log = 'is ready' }}           # default: it listens on its port
+# setup = {{ run = "my-client join {{first}}" }}   # when all nodes are ready
+# logs = "logs"                          # keeps what each node writes
+
+# [nodes.files]                          # each node finds these in {{dir}}
+# "node.conf" = "listen {{address}}:{{port}}"
+
+# [[fault]]                              # `try` generates its own faults
+# kind = "drop"
+# probability = "20%"
+{log})";
+
+struct Draft {
+  scenario::Programs programs;
+  drafting::Listening seen;
+  std::size_t nodes_in_process = 0;
+};
+
+/// How many ports follow each other from the first on.
+std::size_t in_a_row(const Ports& ports) {
+  std::size_t count = 0;
+  while (count < ports.size() && ports[count] == ports[0] + count) ++count;
+  return count;
+}
+
+/// A number in a command, with the name of localhost before it if there is one.
+struct PortInCommand {
+  std::size_t begin;
+  std::size_t digits;
+  std::size_t end;
+  int port;
+};
+
+std::vector<PortInCommand> ports_in_command(std::string_view command) {
+  static const scenario::Pattern number(R"(((?:http://)?(?:localhost|127\.0\.0\.1):|\b)(\d{4,5})\b)");
+  std::vector<PortInCommand> all;
+  for (const std::vector<std::string_view>& parts : number.groups_in(command)) {
+    const auto digits = static_cast<std::size_t>(parts[1].data() - command.data());
+    all.push_back(
+        {digits - parts[0].size(), digits, digits + parts[1].size(), std::stoi(std::string(parts[1]))});
+  }
+  return all;
+}
+
+/// Its own ports become {port} or {port+N}. Others are peers if they are near them, or if the node looked for
+/// them: one is the first node, and several in a row are all.
+std::string with_placeholders(const std::string& command, int base, const drafting::Listening& seen) {
+  constexpr int kNear = 20;
+  const auto is_own = [&](int port) {
+    return std::ranges::count(seen.tcp, port) + std::ranges::count(seen.udp, port) > 0;
+  };
+  const auto own_near = [&](int port) {
+    for (int off = 0; off <= kNear; ++off)
+      for (const int own : {port - off, port + off})
+        if (is_own(own)) return own;
+    return std::ranges::count(seen.sought, port) > 0 ? base : 0;
+  };
+  const std::vector<PortInCommand> all = ports_in_command(command);
+  const auto between = [&](std::size_t i) {
+    return command.substr(all[i].end, all[i + 1].begin - all[i].end);
+  };
+  std::string text;
+  std::size_t done = 0;
+  std::set<int> told;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const int own = own_near(all[i].port);
+    if (own < base) continue;
+    const std::string each = command.substr(all[i].begin, all[i].digits - all[i].begin) +
+                             (own == base ? "{port}" : fmt::format("{{port+{}}}", own - base));
+    text += command.substr(done, all[i].begin - done);
+    const bool is_itself = all[i].port == own && told.insert(own).second;
+    const std::size_t first = i;
+    bool has_itself = all[i].port == own;
+    while (!is_itself && i + 1 < all.size() && own_near(all[i + 1].port) == own &&
+           between(i) == between(first) && between(i).find(')') == std::string::npos &&
+           (all[i + 1].port != own || told.contains(own)))
+      has_itself |= all[++i].port == own;
+    text += is_itself    ? each
+            : i == first ? fmt::format("{{first:{}}}", each)
+                         : fmt::format("{{{}({}):{}}}", has_itself ? "nodes" : "peers", between(first), each);
+    done = all[i].end;
+  }
+  return text + command.substr(done);
+}
+
+/// A folder that nodes share becomes private. A name in the command that nobody has stands for all nodes.
+/// Returns whether there was any.
+bool add_what_it_lacks(const drafting::Listening& seen, scenario::Programs& programs) {
+  std::vector<std::string>& paths = programs.server.value().private_paths;
+  const std::size_t before = paths.size() + programs.names.size();
+  if (!seen.shared_folders.empty() && host::PrivatePaths::are_allowed())
+    paths.insert(paths.end(), seen.shared_folders.begin(), seen.shared_folders.end());
+  for (const std::string& name : seen.unknown_names)
+    if (lower_case(programs.command).find(name) != std::string::npos) programs.names[name] = {};
+  return paths.size() + programs.names.size() > before;
+}
+
+std::string deployment_of(const scenario::Programs& programs) {
+  std::string text;
+  const auto add = [&](const std::string& line, std::string_view why) {
+    text += fmt::format("{:<30} # {}\n", line, why);
+  };
+  if (programs.subnet) add("subnet = \"10.0.0.0/24\"", "each machine has a private address");
+  std::vector<std::string> words;
+  for (const std::string& path : programs.server.value().private_paths)
+    words.push_back(scenario::toml_string(path));
+  if (!words.empty())
+    add(fmt::format("private = [{}]", fmt::join(words, ", ")), "each node has its own; it begins empty");
+  for (const auto& [name, nodes] : programs.names)
+    add(fmt::format("names.{} = \"*\"", scenario::toml_string(name)),
+        "it gives all nodes; 0 gives the first");
+  return text;
+}
+
+/// Nodes get machines of their own, unless they talk only if they share one.
+Draft best_draft(const std::string& command, const drafting::Listening& alone) {
+  const Ports& ports = in_a_row(alone.udp) > in_a_row(alone.tcp) ? alone.udp : alone.tcp;
+  const bool has_port = command.find("{port") != std::string::npos;
+  Draft draft = {drafting::as_in_a_container(command), alone};
+  scenario::Server& server = draft.programs.server.value();
+  if (!has_port) server.port = ports.front();
+  for (const Ports* each : {&ports, &alone.tcp, &alone.udp})
+    for (const std::uint16_t port : *each)
+      if (drafting::is_chosen_by_chance(server.port) && !drafting::is_chosen_by_chance(port))
+        server.port = port;
+  const auto look = [](Draft each) {
+    if (drafting::Listening seen = drafting::second_look(each.programs, runner::interrupted);
+        seen.any() || !seen.end.empty())
+      each.seen = std::move(seen);
+    return each;
+  };
+  if (in_a_row(ports) >= 3 && command.find("{peer") == std::string::npos &&
+      command.find("{first") == std::string::npos) {
+    draft.nodes_in_process = in_a_row(ports);
+    draft.programs.subnet.reset();
+    return look(draft);
+  }
+  Draft apart = look(draft);
+  if (add_what_it_lacks(apart.seen, draft.programs)) apart = look(draft);
+  if (apart.seen.talks) return apart;
+  server.one_host = true;
+  draft.programs.subnet.reset();
+  if (!has_port) draft.programs.command = with_placeholders(command, server.port, alone);
+  if (draft.programs.command.find('{') == std::string::npos) return apart;
+  const Draft together = look(draft);
+  const bool seeks_peers =
+      !alone.sought.empty() || draft.programs.command.find(":{port}}") != std::string::npos;
+  return together.seen.talks || (together.seen.end.empty() && seeks_peers) ? together : apart;
+}
+
+std::string remarks_on(const Draft& draft) {
+  const drafting::Listening& seen = draft.seen;
+  const bool is_one = draft.nodes_in_process > 0;
+  std::string text;
+  const auto add = [&](const std::string& remark) { text += "# " + printable(remark) + '\n'; };
+  if (!is_one && !seen.end.empty()) add("With three nodes, " + seen.end);
+  if (!is_one && seen.end.empty())
+    add(seen.talks ? "With this command, three nodes talked to each other."
+                   : "With this command, three idle nodes sent each other nothing within 15 s.");
+  if (!is_one && !seen.causes.empty()) add("Mind that " + seen.causes + '.');
+  for (const std::string& name : seen.unknown_names)
+    add(fmt::format("It looked up {}, which no node has. \"names\" can give it some.", quote(name)));
+  if (!is_one && seen.only_localhost && !draft.programs.server.value().one_host)
+    add("So far it listens only on localhost, where no other node can reach it.");
+  return text;
+}
+
+/// One line of each kind: lines that differ only in their numbers are alike.
+std::string sample_of(const std::vector<std::string>& log) {
+  constexpr std::size_t kMostLines = 20;
+  std::set<std::string> kinds;
+  std::string text;
+  for (const std::string& line : log) {
+    std::string kind = line;
+    std::erase_if(kind, [](char letter) { return letter >= '0' && letter <= '9'; });
+    if (kinds.size() < kMostLines && !trimmed(line).empty() && kinds.insert(kind).second)
+      text += "#   " + printable(line.substr(0, 200)) + '\n';
+  }
+  return text.empty()
+             ? "\n# It logged nothing. If it buffers its output, put `stdbuf -oL` before the command.\n"
+             : "\n# The first node logged lines such as these:\n" + text;
+}
+
+std::string shape_of(const Draft& draft) {
+  if (draft.nodes_in_process > 0)
+    return fmt::format("{:<30} # one process has all nodes, each on its port\n", "one_process = true");
+  return draft.programs.server.value().one_host
+             ? fmt::format("{:<30} # all nodes share localhost; node i has port + i\n", "one_host = true")
+             : "";
+}
+
+/// Clients use HTTP or TCP rather than UDP.
+std::uint16_t port_of(const Draft& draft) {
+  const bool is_fixed = !shape_of(draft).empty() || draft.programs.command.find("{port") != std::string::npos;
+  const std::uint16_t first = draft.programs.server.value().port;
+  if (is_fixed) return first;
+  if (!draft.seen.http.empty()) return draft.seen.http.front();
+  const Ports& tcp = draft.seen.tcp;
+  const auto lasting =
+      std::ranges::find_if_not(tcp, [](std::uint16_t port) { return drafting::is_chosen_by_chance(port); });
+  return lasting == tcp.end() || std::ranges::count(tcp, first) > 0 ? first : *lasting;
+}
+
+/// The date is late in the day, so that a certificate of today is valid.
+std::string text_of(const Draft& draft, const DraftedRequests& requests, const drafting::Listening& alone,
+                    const DraftNames& names) {
+  return fmt::format(kDraft, fmt::arg("ports", alone.ports_in_words()), fmt::arg("hearsay", names.hearsay),
+                     fmt::arg("file", names.file),
+                     fmt::arg("cluster", draft.nodes_in_process > 0
+                                             ? fmt::format("\ncluster.nodes = {}\n", draft.nodes_in_process)
+                                             : ""),
+                     fmt::arg("remarks", remarks_on(draft)),
+                     fmt::arg("command", scenario::toml_string(draft.programs.command)),
+                     fmt::arg("port", fmt::format("port = {}", port_of(draft))),
+                     fmt::arg("shape", shape_of(draft) + deployment_of(draft.programs)),
+                     fmt::arg("date", fmt::format("date = {:%F}T23:59:00", fmt::gmtime(std::time(nullptr)))),
+                     fmt::arg("headers", requests.headers), fmt::arg("versions", requests.versions),
+                     fmt::arg("members", requests.members), fmt::arg("log", sample_of(draft.seen.log)));
+}
+
+}  // namespace
+
+Drafted draft_description(runner::Runner& runner, const std::string& command,
+                          const drafting::Listening& alone, const DraftNames& names) {
+  const Draft draft = best_draft(command, alone);
+  // With five nodes, some learn of a death only by gossip.
+  const auto why_not = [&](const DraftedRequests& each, std::string_view faults) {
+    return trouble_of(runner, text_of(draft, each, alone, names).append(faults), {"cluster.nodes=5"});
+  };
+  const DraftedRequests requests =
+      draft.seen.end.empty() && draft.nodes_in_process == 0
+          ? tried_requests(draft.programs, draft.seen, port_of(draft), why_not, false)
+          : guessed_requests(draft.seen, port_of(draft));
+  const std::string trouble =
+      draft.nodes_in_process > 0 ? ""
+      : !draft.seen.end.empty()  ? fmt::format("with three nodes, {}\n", printable(draft.seen.end))
+      : !draft.seen.talks && !requests.do_writes_spread
+          ? "three nodes sent each other nothing, so the command may not name their peers\n"
+          : "";
+  return {text_of(draft, requests, alone, names), trouble + requests.remarks};
+}
+
+}  // namespace hearsay::discovery

@@ -1,0 +1,209 @@
+#include "discovery/drafted_requests.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+#include <vector>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "base/units.hpp"
+#include "checks/flaws.hpp"
+#include "discovery/drafting/observer.hpp"
+#include "runner/interrupt.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::discovery {
+namespace {
+
+constexpr std::size_t kMostTriedRequests = 4;
+
+/// A node is killed for good, and another one restarts before the others can have noticed its death.
+constexpr std::string_view kKillAndRestart = R"(
+[[fault]]
+kind = "kill"
+nodes = 2
+at = "1s"
+[[fault]]
+kind = "kill"
+nodes = 1
+at = "20s"
+restart_after = "1s"
+state = "keep"
+)";
+
+/// Patterns and filters are literal strings where they can be, so that they need no escapes.
+std::string request_line(std::string_view key, const scenario::Ask& ask, std::uint16_t port) {
+  using Form = scenario::Ask::Form;
+  std::vector<std::string> parts;
+  const auto add = [&](std::string_view name, const std::string& text) {
+    const bool needs_escapes = text.find_first_of("\\\"") != std::string::npos;
+    const bool may_be_literal =
+        std::ranges::none_of(text, [](char letter) { return letter == '\'' || letter < ' '; });
+    if (!text.empty())
+      parts.push_back(
+          fmt::format("{} = {}", name,
+                      needs_escapes && may_be_literal ? '\'' + text + '\'' : scenario::toml_string(text)));
+  };
+  const bool is_log = ask.form == Form::log;
+  if (is_log)
+    add("log", ask.list.empty() ? ask.match : ask.list);
+  else
+    add(ask.form == Form::http   ? "http"
+        : ask.form == Form::send ? "send"
+        : ask.form == Form::run  ? "run"
+                                 : "stdin",
+        ask.text);
+  add("body", ask.body);
+  add("gone", ask.gone);
+  add("jq", ask.jq);
+  if (!is_log || !ask.list.empty()) add("match", ask.match);
+  if (ask.every != 0) add("every", format_duration(ask.every));
+  if (ask.port != 0 && ask.port != port) parts.push_back(fmt::format("port = {}", ask.port));
+  if (!ask.shows_own) parts.emplace_back("own = false");
+  return fmt::format("{} = {{ {} }}\n", key, fmt::join(parts, ", "));
+}
+
+std::string as_comments(std::string_view lines) {
+  std::string text;
+  for (std::size_t end = lines.find('\n'); end != std::string_view::npos; end = lines.find('\n')) {
+    text.append(lines.starts_with('#') ? "" : "# ").append(lines.substr(0, end + 1));
+    lines.remove_prefix(end + 1);
+  }
+  return text;
+}
+
+struct TriedLines {
+  std::string lines;
+  bool sees_most = false;        ///< A bug that these lines show must not be hidden by weaker ones.
+  bool may_miss_deaths = false;  ///< A death that a node learns by gossip may have another line in its log.
+  Trouble trouble = {};
+
+  bool shows_a_bug() const {
+    return trouble.bug && (sees_most || !may_miss_deaths || trouble.bug->kind != checks::kNeverSeenDead.kind);
+  }
+};
+
+/// Returns the first lines that work, or else the first ones.
+TriedLines first_that_works(std::vector<TriedLines> all,
+                            const std::function<Trouble(const std::string&)>& try_lines) {
+  all.resize(std::min(all.size(), kMostTriedRequests));
+  for (TriedLines& each : all) {
+    each.trouble = try_lines(each.lines);
+    if (each.trouble.why.empty() || (each.sees_most && each.shows_a_bug())) return each;
+  }
+  return all.at(0);
+}
+
+std::string headers_line(const drafting::Suggestions& suggested) {
+  if (suggested.lacks_credentials)
+    return "# headers = { Authorization = \"Bearer …\" }   # it answers requests with 401 or 403\n";
+  std::string text;
+  for (const auto& [name, value] : suggested.headers)
+    text += fmt::format("headers.{} = {}\n", name, scenario::toml_string(value));
+  return text;
+}
+
+}  // namespace
+
+DraftedRequests guessed_requests(const drafting::Listening& seen, std::uint16_t port) {
+  const scenario::Ask write = drafting::usual_write(seen);
+  const std::string log = "read = { log = 'received v(\\d+)' }\n";
+  const std::string run = "# write = { run = \"my-client put v{version}\" }\n";
+  DraftedRequests requests = {.versions = request_line("write", write, port)};
+  if (!seen.http.empty()) {
+    scenario::Ask read = {.form = write.form,
+                          .text = "GET /versions",
+                          .match = R"(\d+)",
+                          .every = 500 * kMillisecond,
+                          .port = write.port};
+    requests.versions += request_line("read", read, port) + run + "# " + log;
+    requests.members =
+        R"(# members = { http = "GET /members", jq = '.[] | select(.state == "alive") | .name', every = "1s" })"
+        "\n";
+  } else if (seen.reads_input) {
+    requests.versions += log + "# read = { stdin = \"list\\n\", match = 'v(\\d+)', every = \"1s\" }\n";
+  } else if (!seen.tcp.empty()) {
+    requests.versions += log + run;
+  } else {
+    requests.versions += log + "# read = { wire = 'v(\\d+)' }             # what datagrams bring to a node\n";
+  }
+  requests.members +=
+      "# members = { log = 'joined: (\\S+)', gone = 'failed: (\\S+)' }\n"
+      "# identity = { log = 'my id is (\\S+)' }   # if nodes call each other by names that they make up\n";
+  return requests;
+}
+
+DraftedRequests tried_requests(const scenario::Programs& programs, const drafting::Listening& seen,
+                               std::uint16_t port, const WhyNot& why_not, bool is_judged_anyway) {
+  const drafting::Suggestions suggested =
+      seen.talks ? drafting::suggest_requests(programs, seen, runner::interrupted) : drafting::Suggestions();
+  if (runner::interrupted()) throw runner::Interrupted();
+  DraftedRequests requests = guessed_requests(seen, port);
+  requests.headers = headers_line(suggested);
+  const auto remark = [&](const std::string& sentence) {
+    requests.remarks += sentence + '\n';
+    return "# " + capitalized(sentence) + ".\n";
+  };
+  if (suggested.lacks_credentials) remark("the server asks for credentials; give them in \"headers\"");
+
+  std::vector<TriedLines> all;
+  all.reserve(suggested.members.size());
+  for (const auto& [members, identity] : suggested.members)
+    all.push_back(
+        {(identity ? request_line("identity", *identity, port) : "") + request_line("members", members, port),
+         identity.has_value(), !members.gone.empty()});
+  bool has_members = false;
+  if (!all.empty()) {
+    const TriedLines tried = first_that_works(all, [&](const std::string& lines) {
+      return why_not({.headers = requests.headers, .members = lines}, kKillAndRestart);
+    });
+    has_members = tried.trouble.why.empty() || tried.shows_a_bug();
+    requests.members =
+        tried.trouble.why.empty()
+            ? remark("\"members\" works: it followed the death of one node and the restart of another") +
+                  tried.lines
+            : remark(
+                  "\"members\" did not follow the death of one node and the restart of another, so either it "
+                  "is wrong or the server has a bug: " +
+                  tried.trouble.why) +
+                  (has_members ? tried.lines : as_comments(tried.lines));
+    if (!tried.trouble.why.empty() && !tried.sees_most)
+      requests.members += remark(
+          "if peers take a restarted node for a new member, \"identity\" tells its incarnations apart");
+  } else if (seen.talks) {
+    requests.members.insert(0, remark("no log and no answer showed \"members\" in a run with a kill"));
+  }
+
+  if (!has_members && !suggested.after_kill.empty()) {
+    std::string lines = "after node 2 was killed, the others logged:\n";
+    for (const std::string& line : suggested.after_kill) lines += "  " + printable(line) + '\n';
+    requests.remarks += lines;
+    requests.members += as_comments(capitalized(lines));
+  }
+
+  all.clear();
+  for (const auto& [write, read] : suggested.versions)
+    all.push_back({request_line("write", write, port) + request_line("read", read, port)});
+  all.push_back({requests.versions});
+  const TriedLines tried = first_that_works(all, [&](const std::string& lines) {
+    return why_not({.headers = requests.headers, .versions = lines, .members = requests.members}, "");
+  });
+  const bool works = tried.trouble.why.empty();
+  requests.do_writes_spread = works;
+  std::string said =
+      remark(works ? "\"write\" and \"read\" work: without faults, every write reached every node"
+                   : "\"write\" and \"read\" are guesses, and did not work: " + tried.trouble.why);
+  const bool has_more = has_members || is_judged_anyway;
+  if (!works && !has_more) said += remark("nothing is checked yet: fix them, or write \"members\"");
+  requests.versions = said + (works ? tried.lines : as_comments(tried.lines));
+  if (!works && !has_more)
+    requests.versions += "write = false   # replace these two lines with your requests\nread = false\n";
+  return requests;
+}
+
+}  // namespace hearsay::discovery

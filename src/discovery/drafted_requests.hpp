@@ -1,0 +1,34 @@
+#pragma once
+
+// The requests of a drafted description.
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "discovery/calm_run.hpp"
+#include "discovery/drafting/first_look.hpp"
+
+namespace hearsay::discovery {
+
+/// Each part is whole lines of TOML.
+struct DraftedRequests {
+  std::string headers = {};
+  std::string versions = {};      ///< It has `write` and `read`.
+  std::string members = {};       ///< It may have `identity`, too.
+  std::string remarks = {};       ///< These plain lines say which requests were tried, and what came of them.
+  bool do_writes_spread = false;  ///< In a run with these requests, each write reached all nodes.
+};
+
+/// Returns the usual requests for a server that listens like this. `port` is its key of that name.
+DraftedRequests guessed_requests(const drafting::Listening& seen, std::uint16_t port);
+
+/// Runs the description with these requests and faults.
+using WhyNot = std::function<Trouble(const DraftedRequests& requests, std::string_view faults)>;
+
+/// Finds requests in a run of three nodes, and tries each. A guess that does not work becomes a comment.
+DraftedRequests tried_requests(const scenario::Programs& programs, const drafting::Listening& seen,
+                               std::uint16_t port, const WhyNot& why_not, bool is_judged_anyway);
+
+}  // namespace hearsay::discovery

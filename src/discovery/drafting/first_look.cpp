@@ -1,0 +1,183 @@
+#include "discovery/drafting/first_look.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <csignal>
+
+#include <algorithm>
+#include <filesystem>
+#include <iterator>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "checks/crash_report.hpp"
+#include "discovery/drafting/trial.hpp"
+#include "harness/maelstrom/protocol.hpp"
+#include "harness/servers/causes.hpp"
+#include "host/errors.hpp"
+#include "host/guard.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::drafting {
+namespace {
+
+using harness::Causes;
+using host::net::Protocol;
+
+class Look final : Trial {
+ public:
+  Look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted)
+      : Trial(programs, is_interrupted), server_(programs.server.value()) {}
+
+  Listening alone() {
+    harness::Json init = harness::init(0, 1);
+    init["msg_id"] = 1;
+    cluster().start(0);
+    wait(100 * kMillisecond);
+    const std::vector<std::string_view> lines(seen_.log.begin(), seen_.log.end());
+    const std::optional<checks::CrashReport> trace =
+        ending_ ? checks::crash_report_of(*ending_, lines) : std::nullopt;
+    seen_.ends_unasked = ending_ && !ending_->could_not_start() && !(trace && trace->is_panic);
+    cluster().send(0, harness::line_of("c1", harness::name_of(0), init));
+    wait(5 * kSecond);
+    return speaks_maelstrom_ ? Listening() : conclude();
+  }
+
+  Listening to_its_end() {
+    cluster().start(0);
+    wait(kSecond);
+    return ending_ && ending_->has_status(0) ? seen_ : Listening();
+  }
+
+  Listening with_others() {
+    start_all();
+    wait(15 * kSecond);
+    Listening seen = conclude();
+    if (!cluster().runs(0)) return seen;
+    std::ranges::copy_if(seen.tcp, std::back_inserter(seen.http),
+                         [this](std::uint16_t port) { return answers_in_http(port); });
+    if (!cluster().runs(0)) return seen;
+    seen_.log = seen.log;  // without its complaints about those requests
+    cluster().send(0, "help");
+    wait(kSecond);
+    seen.reads_input = !cluster().runs(0) || cluster().program(0).standard().has_read_all();
+    seen.log = seen_.log;
+    return seen;
+  }
+
+ private:
+  void logged(NodeId node, std::string_view line, bool) override {
+    constexpr std::size_t kMostLines = 200;
+    speaks_maelstrom_ |= line.find("init_ok") != std::string_view::npos;
+    if (node == 0 && seen_.log.size() < kMostLines) seen_.log.emplace_back(line);
+  }
+
+  void ended(NodeId node, const Ending& ending) override {
+    if (!seen_.end.empty()) return;
+    seen_.end = fmt::format("node {} {}{}", node, ending.words, cluster().log(node).last_words());
+    ending_ = ending;
+  }
+
+  void stepped() override {
+    for (auto [protocol, ports] : {std::pair(Protocol::tcp, &seen_.tcp), {Protocol::udp, &seen_.udp}})
+      if (std::vector<std::uint16_t> open = cluster().stack(0).ports(protocol); !open.empty())
+        *ports = std::move(open);
+  }
+
+  void wait(Duration time) {
+    pass(time, [this] { return speaks_maelstrom_; });
+  }
+
+  bool answers_in_http(std::uint16_t port) {
+    return ask(0, {.form = scenario::Ask::Form::http, .text = "GET /", .port = port}).status != 0;
+  }
+
+  Listening conclude() {
+    host::net::Stack& stack = cluster().stack(0);
+    if (!seen_.any())
+      seen_.tcp.assign(stack.had_listener().begin(), stack.had_listener().end());  // it has ended at once
+    seen_.sought.assign(stack.remarks.unheard.begin(), stack.remarks.unheard.end());
+    seen_.only_localhost =
+        cluster().runs(0) && !seen_.tcp.empty() && std::ranges::all_of(seen_.tcp, [&](std::uint16_t port) {
+          const auto client = stack.open(Protocol::tcp, false, true);
+          return client == nullptr || client->connect(cluster().directory().address(0, port)) == 0 ||
+                 client->take_error() != 0;
+        });
+    const Causes causes(server_, cluster());
+    seen_.talks = have_talked();
+    seen_.causes = causes.lacking().empty() || seen_.talks ? causes.collision() : causes.lacking();
+    seen_.shared_folders = causes.shared_folders();
+    seen_.unknown_names = causes.unknown_names();
+    return seen_;
+  }
+
+  const scenario::Server& server_;
+  Listening seen_;
+  bool speaks_maelstrom_ = false;
+  std::optional<Ending> ending_;  // of the first node that ended
+};
+
+Listening look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted,
+               Listening (Look::*how)()) try {
+  std::signal(SIGPIPE, SIG_IGN);
+  const host::NothingLeft nothing_left;
+  return (Look(programs, is_interrupted).*how)();
+} catch (const host::NotVirtual&) {
+  return {};
+} catch (const host::Abandoned&) {
+  return {};
+}
+
+}  // namespace
+
+std::string Listening::ports_in_words() const {
+  std::vector<std::string> parts;
+  for (const auto& [protocol, ports] : {std::pair("TCP", tcp), std::pair("UDP", udp)})
+    if (!ports.empty())
+      parts.push_back(
+          fmt::format("{} port{} {}", protocol, ports.size() > 1 ? "s" : "", fmt::join(ports, ", ")));
+  return fmt::format("{}", fmt::join(parts, " and "));
+}
+
+/// A last name with a dot is that of a file.
+scenario::Programs as_in_a_container(const std::string& command) {
+  static const scenario::Pattern paths(R"([\s=]['"]?((?:/[\w-][\w.-]*)+))");
+  scenario::Server server = {.port = kPortOfFirstLook};
+  for (const std::string_view word : paths.all_in(command)) {
+    const std::filesystem::path path(word);
+    const std::string folder = path.has_extension() ? path.parent_path() : path;
+    if (std::error_code error; !std::filesystem::exists(folder, error) &&
+                               !scenario::is_private(server, folder) && !folder.starts_with("/proc/") &&
+                               !folder.starts_with("/sys/") && !folder.starts_with("/dev/"))
+      server.private_paths.push_back(folder);
+  }
+  if (!server.private_paths.empty() && !host::PrivatePaths::are_allowed()) server.private_paths.clear();
+  return {.command = command, .server = std::move(server), .subnet = Subnet{10U << 24, 24}};
+}
+
+Listening first_look(const std::string& command, const std::function<bool()>& is_interrupted) {
+  return look(as_in_a_container(command), is_interrupted, &Look::alone);
+}
+
+std::vector<std::string> output_of(const std::string& command, const std::function<bool()>& is_interrupted) {
+  return look({.command = command, .server = scenario::Server{.port = kPortOfFirstLook}}, is_interrupted,
+              &Look::to_its_end)
+      .log;
+}
+
+scenario::Ask usual_write(const Listening& seen) {
+  using Form = scenario::Ask::Form;
+  if (!seen.http.empty())
+    return {.form = Form::http, .text = "PUT /gossip", .body = "{version}", .port = seen.http.front()};
+  if (seen.reads_input) return {.form = Form::input, .text = "put v{version}\n"};
+  if (!seen.tcp.empty())
+    return {.form = Form::send, .text = "PUT v{version}\r\n", .match = "^OK", .port = seen.tcp.front()};
+  return {.form = Form::run, .text = "bash -c 'printf v{version} >/dev/udp/{address}/{port}'"};
+}
+
+Listening second_look(const scenario::Programs& programs, const std::function<bool()>& is_interrupted) {
+  return look(programs, is_interrupted, &Look::with_others);
+}
+
+}  // namespace hearsay::drafting

@@ -1,0 +1,208 @@
+#include "discovery/drafting/member_lines.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "discovery/drafting/line_patterns.hpp"
+#include "harness/servers/names.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::drafting {
+namespace {
+
+using scenario::Pattern;
+
+/// What a pattern finds in all logs: when which node named which other one.
+using Sightings = std::map<std::tuple<When, NodeId, NodeId>, int>;
+
+bool tells(const Sightings& seen, When when, NodeId node, NodeId about) {
+  return seen.contains({when, node, about});
+}
+
+bool do_survivors_tell(const Sightings& seen, When when) {
+  return tells(seen, when, 0, kVictim) && tells(seen, when, 1, kVictim);
+}
+
+bool is_quiet_while_down(const Sightings& seen) {
+  return !tells(seen, When::down, 0, kVictim) && !tells(seen, When::down, 1, kVictim);
+}
+
+bool fits_alive(const Sightings& seen) {
+  for (NodeId node = 0; node <= kVictim; ++node)
+    for (NodeId about = 0; about <= kVictim; ++about)
+      if (node != about && !tells(seen, When::before, node, about)) return false;
+  return is_quiet_while_down(seen);
+}
+
+bool fits_back(const Sightings& seen) {
+  return do_survivors_tell(seen, When::after) && is_quiet_while_down(seen);
+}
+
+bool fits_gone(const Sightings& seen) {
+  return do_survivors_tell(seen, When::down) && std::ranges::all_of(seen, [](const auto& each) {
+           return std::get<When>(each.first) == When::down && std::get<2>(each.first) == kVictim;
+         });
+}
+
+/// A call that has failed says nothing of what the node believes, unless the line also draws a conclusion.
+bool is_error_message(std::string_view line) {
+  static const Pattern error(
+      R"((?i)refused|broken pipe|connection reset|no route|i/o timeout|deadline exceeded|errno|exception|(?:error|failed|unable|cannot|can't|could not|couldn't)(?: to| while)? (?:send|connect|dial|ping|reach|sync|gossip|writ|read|post|push|contact)|(?:send|connect|dial|ping|sync|gossip|write|request|push)\w* (?:to |with )?\S* ?(?:failed|error))");
+  static const Pattern conclusion(R"((?i)\b(?:dead|down|offline|left|remov|evict|mark)(?:e|ed|ing)?\b)");
+  return error.is_in(line) && !conclusion.is_in(line);
+}
+
+class Candidates {
+ public:
+  Candidates(const std::vector<Said>& lines, const Naming& naming) {
+    const auto& named = naming.node_of;
+    constexpr std::size_t kMostPatterns = 5'000;
+    constexpr std::size_t kMostBytes = 400;  // of a line
+    constexpr int kMostAlike = 3;            // lines of one node that tell the same
+    std::vector<const Said*> telling;
+    // Each place in a line has its own count, since the "01" of a date seems to name a node, too.
+    std::map<std::tuple<When, NodeId, NodeId, std::string, int>, int> alike;
+    for (const Said& line : lines) {
+      if (line.when > When::after) break;
+      const std::string_view text = std::string_view(line.text).substr(0, kMostBytes);
+      if (is_error_message(text)) continue;
+      int place = 0;
+      for (const std::string_view word : harness::words_for_nodes(text)) {
+        ++place;
+        const std::optional<NodeId> about = named(word);
+        if (!about || about == line.node ||
+            ++alike[{line.when, line.node, *about, pattern_for(text), place}] > kMostAlike)
+          continue;
+        if (telling.empty() || telling.back() != &line) telling.push_back(&line);
+        if (about != kVictim || seen_.size() >= kMostPatterns) continue;
+        for (std::string& pattern : patterns_around(text, word, group_for(text, word)))
+          seen_.try_emplace(std::move(pattern));
+      }
+    }
+    for (auto& [text, seen] : seen_) {
+      const Pattern pattern(text);
+      if (!pattern.mistake().empty()) continue;
+      for (const Said* line : telling)
+        for (const std::string_view word : pattern.all_in(line->text))
+          if (const std::optional<NodeId> about = named(word); about && about != line->node)
+            ++seen[{line->when, line->node, *about}];
+    }
+  }
+
+  const Sightings& sightings_of(const std::string& pattern) const { return seen_.at(pattern); }
+
+  /// The best pattern has a usual word, begins as `like` does, and has no word that tells of a mere attempt.
+  /// It fits once for each event. Of those, the shortest wins. Empty if none fits.
+  std::string best(bool (*fits)(const Sightings&), const Pattern& usual, std::string_view like = "") const {
+    constexpr std::size_t kAlike = 5;  // letters
+
+    static const Pattern doubtful("(?i)suspect|ping|dial|refused|timeout|retry|error|attempt|reconnect|sync");
+    std::vector<std::tuple<bool, bool, bool, bool, std::size_t, std::string>> ranked;
+    for (const auto& [text, seen] : seen_)
+      if (fits(seen) && has_plain_word(text))
+        ranked.emplace_back(
+            !usual.is_in(text), !text.starts_with(like.substr(0, kAlike)), doubtful.is_in(text),
+            std::ranges::any_of(seen, [](const auto& each) { return each.second > 1; }), text.size(), text);
+    return ranked.empty() ? "" : std::get<std::string>(std::ranges::min(ranked));
+  }
+
+ private:
+  std::map<std::string, Sightings> seen_;
+};
+
+/// Whether a survivor believes the victim dead in the end, though it has only restarted quickly.
+bool confuses_lives(const MemberPatterns& patterns, const std::vector<Said>& lines, const Naming& naming) {
+  const Pattern alive(patterns.alive);
+  const Pattern gone(patterns.gone);
+  const auto names_victim = [&](const Pattern& pattern, const Said& line) {
+    return std::ranges::any_of(pattern.all_in(line.text), [&](std::string_view word) {
+      return naming.node_of(word) == kVictim && !naming.earlier.contains(word);
+    });
+  };
+  std::set<NodeId> mistaken;
+  for (const Said& line : lines)
+    if (line.when == When::again && line.node != kVictim && names_victim(gone, line))
+      mistaken.insert(line.node);
+    else if (line.when == When::again && names_victim(alive, line))
+      mistaken.erase(line.node);
+  return !mistaken.empty();
+}
+
+/// Returns the last line of node 0 in a phase in which the pattern finds the victim, and the word that it
+/// finds.
+std::pair<std::string_view, std::string_view> last_about_victim(const std::string& text, When when,
+                                                                const std::vector<Said>& lines,
+                                                                const Naming& naming) {
+  const Pattern pattern(text);
+  std::pair<std::string_view, std::string_view> last;
+  for (const Said& line : lines)
+    for (const std::string_view word : pattern.all_in(line.text))
+      if (line.node == 0 && line.when == when && naming.node_of(word) == kVictim) last = {line.text, word};
+  return last;
+}
+
+/// Returns a pattern for the part of the line that has the name, the life, and what `known` matches.
+std::string with_life(std::string_view line, std::string_view name, std::string_view life,
+                      const std::string& known) {
+  const std::string_view matched = Pattern('(' + known + ')').first_in(line);
+  const auto life_group = [](const std::string& group) {
+    return fmt::format("(?P<{}>{}", scenario::kLife, group);
+  };
+  std::vector<std::pair<std::string_view, std::string>> groups = {{name, group_for(line, name)}};
+  if (life.begin() < name.end() && name.begin() < life.end())
+    groups.front().second = life_group(groups.front().second + ')');
+  else
+    groups.emplace(life.begin() < name.begin() ? groups.begin() : groups.end(), life,
+                   life_group(group_for(line, life).substr(1)));
+  std::string pattern;
+  const char* done = std::min(matched.begin(), life.begin());
+  if (const std::string_view before(line.begin(), done); done == life.begin())
+    done -= before.size() - (before.substr(0, before.size() - 1).rfind(' ') + 1);
+  for (const auto& [word, group] : groups) {
+    pattern += pattern_for({done, word.begin()}) + group;
+    done = word.end();
+  }
+  return pattern + pattern_for({done, std::max(done, matched.end())});
+}
+
+/// A life is a word that the death of the victim shares with its earlier start, and not with its later one.
+std::optional<MemberPatterns> with_lives(const MemberPatterns& patterns, const std::vector<Said>& lines,
+                                         const Naming& naming) {
+  static const Pattern words(R"(\w(?:[\w.:-]*\w)?)");
+  const auto [earlier, earlier_name] = last_about_victim(patterns.alive, When::after, lines, naming);
+  const auto [later, later_name] = last_about_victim(patterns.alive, When::again, lines, naming);
+  const auto [death, dead_name] = last_about_victim(patterns.gone, When::again, lines, naming);
+  const auto find_in = [](std::string_view line, std::string_view word) {
+    const std::vector<std::string_view> all = words.all_in(line);
+    const auto found = std::ranges::find(all, word);
+    return found == all.end() ? std::string_view() : *found;
+  };
+  for (const std::string_view life : words.all_in(death))
+    if (!find_in(earlier, life).empty() && !later.empty() && find_in(later, life).empty())
+      return MemberPatterns{with_life(earlier, earlier_name, find_in(earlier, life), patterns.alive),
+                            with_life(death, dead_name, life, patterns.gone)};
+  return {};
+}
+
+}  // namespace
+
+/// A node that comes back may have another line than a new one.
+std::optional<MemberPatterns> member_patterns_in(const std::vector<Said>& lines, const Naming& naming) {
+  static const Pattern alive(
+      R"((?i)join|alive|\bup\b|\badd|member|discover|\bnew\b|\bconnected|online|back|reachable)");
+  static const Pattern gone(
+      R"((?i)fail|dead|down|left|leave|remov|lost|gone|offline|unreachable|disconnect|expire|evict)");
+  const Candidates candidates(lines, naming);
+  MemberPatterns patterns = {candidates.best(fits_alive, alive), ""};
+  patterns.gone = candidates.best(fits_gone, gone, patterns.alive);
+  if (patterns.alive.empty() || patterns.gone.empty()) return {};
+  if (const std::string back = candidates.best(fits_back, alive);
+      !back.empty() && !fits_back(candidates.sightings_of(patterns.alive)))
+    patterns.alive += '|' + back;
+  return confuses_lives(patterns, lines, naming) ? with_lives(patterns, lines, naming) : patterns;
+}
+
+}  // namespace hearsay::drafting

@@ -1,0 +1,173 @@
+#include "discovery/drafting/observer.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "discovery/drafting/trial.hpp"
+#include "harness/servers/names.hpp"
+#include "host/errors.hpp"
+#include "host/guard.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/secrets.hpp"
+
+namespace hearsay::drafting {
+namespace {
+
+using Answer = harness::Requests::Answer;
+using Form = scenario::Ask::Form;
+
+constexpr std::array<std::string_view, 4> kPrefixes = {"/", "/api/", "/v1/", "/api/v1/"};
+constexpr std::array<std::string_view, 10> kPathsOfState = {
+    "id", "identity", "self", "info", "members", "peers", "nodes", "cluster", "status", "state"};
+constexpr std::array<std::string_view, 9> kPathsOfData = {
+    "gossip", "versions", "items", "values", "messages", "events", "data", "broadcast", "publish"};
+
+bool wants_credentials(const Answer& answer) { return answer.status == 401 || answer.status == 403; }
+
+class Observer final : Trial {
+ public:
+  Observer(const scenario::Programs& programs, const Listening& seen,
+           const std::function<bool()>& is_interrupted)
+      : Trial(programs, is_interrupted), command_(programs.command), seen_(seen) {}
+
+  /// A small number names a node only if the command tells nodes their ids.
+  Suggestions suggest() {
+    start_all();
+    pass(30 * kSecond);
+    for (const std::uint16_t port : seen_.http) find_paths(port);
+    poll_and_begin(When::down);
+    kill_victim();
+    pass(90 * kSecond);
+    poll_and_begin(When::after);
+    cluster().start(kVictim);
+    pass(30 * kSecond);
+    poll_and_begin(When::again);
+    kill_victim();
+    cluster().start(kVictim, kSecond);
+    pass(90 * kSecond);
+    poll_and_begin(When::written);
+    try_writes();
+    pass(15 * kSecond);
+    poll_and_begin(When::written);
+    const bool has_ids = command_.find("{id}") != std::string::npos;
+    Suggestions all = suggestions_from(
+        observed_, {[&](std::string_view word) {
+          return word.size() > 1 || has_ids ? harness::node_named(word, "", cluster()) : std::nullopt;
+        }});
+    all.headers = headers_;
+    all.lacks_credentials = is_refused_ && headers_.empty();
+    return all;
+  }
+
+ private:
+  void logged(NodeId node, std::string_view line, bool) override {
+    constexpr std::size_t kMostLinesOfPhase = 10'000;
+    if (++lines_of_phase_ <= kMostLinesOfPhase) observed_.lines.push_back({node, when_, std::string(line)});
+  }
+
+  void ended(NodeId, const Ending&) override {}
+
+  void kill_victim() {
+    if (cluster().runs(kVictim)) cluster().kill(kVictim, false);
+  }
+
+  scenario::Ask http(std::uint16_t port, std::string line, std::string body = "") const {
+    return {.form = Form::http,
+            .text = std::move(line),
+            .body = std::move(body),
+            .port = port,
+            .headers = headers_};
+  }
+
+  /// A server that refuses a request gets each secret of its own command, in the usual headers.
+  Answer ask_with_credentials(scenario::Ask request) {
+    Answer answer = ask(0, request);
+    if (!wants_credentials(answer) || std::exchange(is_refused_, true)) return answer;
+    for (const std::string& secret : scenario::secrets_in(command_))
+      for (const auto& [name, scheme] : {std::pair("Authorization", "Bearer "), {"X-Api-Key", ""}}) {
+        request.headers = {{name, scheme + secret}};
+        if (Answer next = ask(0, request); next.status != 0 && !wants_credentials(next)) {
+          headers_ = request.headers;
+          return next;
+        }
+      }
+    return answer;
+  }
+
+  /// Paths that the log names come first. A path whose answer another one gives, too, adds nothing.
+  void find_paths(std::uint16_t port) {
+    constexpr std::size_t kMostPolled = 12;
+    constexpr std::size_t kMostNamed = 20;
+    static const scenario::Pattern named(R"(\bGET +(/[\w/-]*)(?:\s|$))");
+    std::vector<std::string> paths;
+    for (const Said& line : observed_.lines)
+      for (const std::string_view path : named.all_in(line.text))
+        if (paths.size() < kMostNamed && std::ranges::count(paths, path) == 0) paths.emplace_back(path);
+    for (const std::string_view prefix : kPrefixes) {
+      for (const std::string_view name : kPathsOfState) paths.push_back(std::string(prefix).append(name));
+      for (const std::string_view name : kPathsOfData) paths.push_back(std::string(prefix).append(name));
+    }
+    paths.emplace_back("/");
+    const Answer unknown = ask_with_credentials(http(port, "GET /no-such-path"));
+    for (const std::string& path : paths) {
+      const Answer answer = ask_with_credentials(http(port, "GET " + path));
+      const bool is_of_data = std::ranges::count(kPathsOfData, path.substr(path.rfind('/') + 1)) > 0;
+      if (is_of_data && (path.rfind('/') == 0 || answer.status != unknown.status))
+        paths_for_writes_.emplace_back(port, path);
+      if (answer.is == Answer::Is::yes && (unknown.is != Answer::Is::yes || answer.text != unknown.text) &&
+          observed_.polled.size() < kMostPolled)
+        observed_.polled.push_back({http(port, "GET " + path)});
+    }
+    if (unknown.is == Answer::Is::yes) observed_.polled.push_back({http(port, "GET /")});
+  }
+
+  void poll_and_begin(When next) {
+    for (Polled& polled : observed_.polled)
+      for (NodeId node = 0; node < kNodes; ++node)
+        if (Answer answer = ask(node, polled.ask); answer.is == Answer::Is::yes)
+          polled.answers.push_back({node, when_, std::move(answer.text)});
+    std::erase_if(observed_.polled, [](const Polled& polled) { return polled.answers.empty(); });
+    when_ = next;
+    lines_of_phase_ = 0;
+  }
+
+  /// Each write has versions of its own, which are unlikely to stand in a log by chance.
+  void try_writes() {
+    std::vector<scenario::Ask> writes;
+    for (const auto& [port, path] : paths_for_writes_)
+      for (const char* const method : {"PUT ", "POST "})
+        for (const char* const body : {"{version}", R"({"value": {version}})"})
+          writes.push_back(http(port, method + path, body));
+    if (seen_.http.empty()) writes.push_back(usual_write(seen_));
+    Version version = 73'100;
+    for (const scenario::Ask& write : writes) {
+      version += 2;
+      if (ask(0, write, version).is == Answer::Is::yes && ask(1, write, version + 1).is == Answer::Is::yes)
+        observed_.writes.push_back({write, {std::to_string(version), std::to_string(version + 1)}});
+    }
+  }
+
+  std::string command_;
+  const Listening& seen_;
+  Observed observed_;
+  When when_ = When::before;
+  std::size_t lines_of_phase_ = 0;
+  std::vector<std::pair<std::uint16_t, std::string>> paths_for_writes_;
+  std::map<std::string, std::string> headers_;
+  bool is_refused_ = false;
+};
+
+}  // namespace
+
+Suggestions suggest_requests(const scenario::Programs& programs, const Listening& seen,
+                             const std::function<bool()>& is_interrupted) try {
+  const host::NothingLeft nothing_left;
+  return Observer(programs, seen, is_interrupted).suggest();
+} catch (const host::NotVirtual&) {
+  return {};
+} catch (const host::Abandoned&) {
+  return {};
+}
+
+}  // namespace hearsay::drafting

@@ -1,0 +1,125 @@
+#include "discovery/drafting/reads.hpp"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <tuple>
+
+#include "base/json_text.hpp"
+#include "discovery/drafting/line_patterns.hpp"
+#include "history/json_log.hpp"
+#include "scenario/filter.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::drafting {
+namespace {
+
+/// The numbers that a request finds on each node.
+using NumbersOfNodes = std::array<std::set<std::string>, kNodes>;
+
+const scenario::Pattern& any_number() {
+  static const scenario::Pattern number(R"(\d+)");
+  return number;
+}
+
+/// Returns the request if each node shows the versions of the others, and no number that nobody wrote.
+std::optional<scenario::Ask> if_it_reads(scenario::Ask ask, const NumbersOfNodes& found,
+                                         const Written& written, const Observed& observed) {
+  const auto is_version = [&](const std::string& number) {
+    return std::ranges::any_of(
+        observed.writes, [&](const Written& each) { return std::ranges::count(each.versions, number) > 0; });
+  };
+  if (!found[0].contains(written.versions[1]) || !found[1].contains(written.versions[0]) ||
+      !std::ranges::all_of(found,
+                           [&](const auto& numbers) { return std::ranges::all_of(numbers, is_version); }))
+    return {};
+  ask.shows_own = found[0].contains(written.versions[0]);
+  return ask;
+}
+
+/// A key with a digit stands for all keys of its object.
+void add_paths_to(const std::string& version, const nlohmann::json& value, const std::string& path,
+                  std::set<std::string>& paths) {
+  if (!value.is_structured()) {
+    if (value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace).find(version) !=
+        std::string::npos)
+      paths.insert(path.empty() ? "." : path);
+    return;
+  }
+  for (const auto& [key, element] : value.items())
+    add_paths_to(
+        version, element,
+        any_number().is_in(key) ? (path.empty() ? "." : path) + "[]?" : path + history::step_to_key(key),
+        paths);
+}
+
+std::optional<scenario::Ask> read_in_answers(const Polled& polled, const Written& written,
+                                             const Observed& observed) {
+  constexpr std::size_t kMostDepth = 20;
+  std::set<std::string> filters;
+  for (const Said& answer : polled.answers)
+    if (answer.text.find(written.versions[0]) != std::string::npos &&
+        extent_of_json(answer.text).depth <= kMostDepth) {
+      const auto document = nlohmann::json::parse(answer.text, nullptr, false);
+      document.is_structured() ? add_paths_to(written.versions[0], document, "", filters)
+                               : static_cast<void>(filters.emplace());
+    }
+  for (const std::string& filter : filters) {
+    NumbersOfNodes found;
+    for (const Said& answer : polled.answers)
+      for (const std::string& line :
+           filter.empty() ? std::vector{answer.text} : scenario::filtered(filter, answer.text).lines)
+        for (const std::string_view number : any_number().all_in(line)) found.at(answer.node).emplace(number);
+    scenario::Ask ask = polled.ask;
+    ask.jq = filter;
+    ask.match = R"(\d+)";
+    ask.every = 500 * kMillisecond;
+    if (std::optional<scenario::Ask> read = if_it_reads(ask, found, written, observed)) return read;
+  }
+  return {};
+}
+
+/// The best pattern also shows a node's own version, and is short.
+std::optional<scenario::Ask> read_in_lines(const Projection& projection, const Written& written,
+                                           const Observed& observed) {
+  constexpr std::size_t kMostPatterns = 500;
+  std::set<std::string> patterns;
+  for (const Said& line : projection.lines)
+    for (const std::string_view number : any_number().all_in(line.text))
+      if (number == written.versions[0] && patterns.size() < kMostPatterns)
+        for (const std::string& pattern : patterns_around(line.text, number, R"((\d+))"))
+          if (has_plain_word(pattern)) patterns.insert(pattern);
+  const auto rank = [](const scenario::Ask& ask) { return std::tuple(!ask.shows_own, ask.match.size()); };
+  std::optional<scenario::Ask> best;
+  for (const std::string& text : patterns) {
+    const scenario::Pattern pattern(text);
+    if (!pattern.mistake().empty()) continue;
+    NumbersOfNodes found;
+    for (const Said& line : projection.lines)
+      for (const std::string_view number : pattern.all_in(line.text)) found.at(line.node).emplace(number);
+    const std::optional<scenario::Ask> read =
+        if_it_reads({.match = text, .jq = projection.jq}, found, written, observed);
+    if (read && (!best || rank(*read) < rank(*best))) best = read;
+  }
+  return best;
+}
+
+}  // namespace
+
+std::vector<scenario::Ask> reads_for(const Written& written, const Observed& observed) {
+  std::vector<scenario::Ask> reads;
+  for (const Polled& polled : observed.polled)
+    if (const std::optional<scenario::Ask> read = read_in_answers(polled, written, observed))
+      reads.push_back(*read);
+  const auto has_it = [&](std::string_view text) {
+    return text.find(written.versions[0]) != std::string_view::npos;
+  };
+  for (const Projection& projection : projections_of(observed.lines, has_it))
+    if (const std::optional<scenario::Ask> read = read_in_lines(projection, written, observed)) {
+      reads.push_back(*read);
+      break;
+    }
+  return reads;
+}
+
+}  // namespace hearsay::drafting

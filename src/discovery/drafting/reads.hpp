@@ -1,0 +1,15 @@
+#pragma once
+
+// Finds requests for `read` that show what clients have written.
+
+#include <vector>
+
+#include "discovery/drafting/observed.hpp"
+
+namespace hearsay::drafting {
+
+/// With each request, all other nodes show the versions of the write. Polled answers come before lines of
+/// logs, since they also show what a node has lost.
+std::vector<scenario::Ask> reads_for(const Written& written, const Observed& observed);
+
+}  // namespace hearsay::drafting

@@ -1,0 +1,129 @@
+#include "discovery/image_choice.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "base/errors.hpp"
+#include "base/unicode.hpp"
+#include "harness/container.hpp"
+#include "harness/images/build.hpp"
+#include "harness/images/image.hpp"
+#include "harness/images/sources.hpp"
+#include "host/private_paths.hpp"
+#include "scenario/compose/service.hpp"
+#include "scenario/fault_writer.hpp"
+#include "scenario/groups.hpp"
+
+namespace hearsay::discovery {
+namespace {
+
+/// Returns the container of a node with the image that it asks for now.
+scenario::Container wanted_container(const scenario::Scenario& read, NodeId node) {
+  scenario::Container container = container_of(read, node);
+  if (!read.programs.pins_images && images::has_pin(container.image))
+    container.image.erase(container.image.rfind('#'));
+  return container;
+}
+
+/// Both maps have the names of images as their keys.
+struct Builds {
+  std::map<std::string, std::string> why_not;
+  std::map<std::string, std::string> built_as;  ///< Equal builds give one image, which has the first name.
+};
+
+/// All builds come first, since a service may use the image of a later one.
+Builds build_all(const scenario::Scenario& read) {
+  using Named = std::pair<scenario::ImageBuild, std::vector<std::string>>;
+  std::vector<Named> all;
+  Builds builds;
+  const auto add = [&all](const scenario::ImageBuild& build, const std::string& name) {
+    auto same = std::ranges::find_if(
+        all, [&](const Named& each) { return images::is_same_build(each.first, build); });
+    if (same == all.end()) same = all.insert(same, {build, {}});
+    if (std::ranges::count(same->second, name) == 0) same->second.push_back(name);
+  };
+  for (const NodeId node : nodes_with_images(read)) {
+    const scenario::Container own = wanted_container(read, node);
+    if (!own.build || images::has_pin(own.image)) continue;
+    if (images::file_named(own.image)) {
+      builds.why_not[own.image] = "its name is that of a file";
+      continue;
+    }
+    for (const scenario::ImageBuild& base : own.build->bases) add(base, base.name);
+    add(*own.build, own.image);
+  }
+  for (const auto& [build, names] : all) {
+    const std::string why =
+        read.programs.builds_images ? images::build_image(names, build) : "\"build\" in [nodes] is false";
+    for (const std::string& name : names)
+      why.empty() ? builds.built_as[name] = names.front() : builds.why_not[name] = why;
+  }
+  return builds;
+}
+
+const images::Image& image_for(const scenario::Container& container, const std::string& why_unbuilt) try {
+  return images::image_named(container.image);
+} catch (const CannotRun& error) {
+  if (why_unbuilt.empty()) throw;
+  throw CannotRun(
+      fmt::format("{}. Hearsay did not build it, since {}", error.what(), printable(why_unbuilt)));
+}
+
+/// Returns what follows the name of the image in a caveat, or an empty text.
+std::string doubt_of(const scenario::Container& container, const images::Image& image,
+                     const std::string& why_unbuilt) {
+  static std::set<std::string> chosen;  // A command may read a description again that it has completed.
+  if (!images::has_pin(container.image)) {
+    chosen.insert(image.pinned());
+    if (!why_unbuilt.empty())
+      return "may be older than its code. Hearsay did not build it, since " + why_unbuilt;
+    return image.why_cached.empty() ? ""
+                                    : "may be old. Hearsay takes the cached copy, since " + image.why_cached;
+  }
+  if (chosen.contains(image.pinned())) return "";
+  constexpr std::string_view kRemedy = "add --set nodes.pinned=false";
+  if (images::is_replaced(image))
+    return fmt::format("has changed, but this scenario runs the earlier image. To run the new one, {}",
+                       kRemedy);
+  return container.build
+             ? fmt::format("is pinned, so it lacks your later edits. To build and run those, {}", kRemedy)
+             : "";
+}
+
+void add_healthcheck_of(const images::Image& image, scenario::Table& service) {
+  const scenario::Node invariant = scenario::compose::invariant_of_health(image.healthcheck, {image.name});
+  if (invariant.as<bool>() == nullptr)
+    service.table_at("invariants").set_missing(std::string(scenario::kHealthcheck), invariant.value);
+}
+
+}  // namespace
+
+Completion with_images(scenario::Table tree, const scenario::Scenario& read) {
+  host::PrivatePaths::check_for_images();
+  auto [unbuilt, built_as] = build_all(read);
+  tree.table_at("nodes").erase("pinned");  // A failure of this run must name its own images.
+  std::set<std::string> caveats;
+  for (const NodeId node : nodes_with_images(read)) {
+    scenario::Container container = wanted_container(read, node);
+    if (built_as.contains(container.image)) container.image = built_as.at(container.image);
+    const images::Image& image = image_for(container, unbuilt[container.image]);
+    if (const std::string doubt = doubt_of(container, image, unbuilt[container.image]); !doubt.empty())
+      caveats.insert(printable(fmt::format("The image {} {}", image.name, doubt)));
+    scenario::Table& service = table_of_node(tree, read, node);
+    (service.find("image") != nullptr ? service : tree.table_at("nodes")).find("image")->node.value =
+        scenario::node_of(image.pinned()).value;
+    if (container.needs_first_run) add_healthcheck_of(image, service);
+  }
+  return {.tree = std::move(tree), .caveats = {caveats.begin(), caveats.end()}};
+}
+
+HasProgram programs_of_images(const scenario::Scenario& read) {
+  return [&read](NodeId node, const std::string& program) {
+    return harness::Container(scenario::server_of(read.programs, node), "").has_program(program);
+  };
+}
+
+}  // namespace hearsay::discovery

@@ -1,0 +1,338 @@
+#include "discovery/recognition.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "discovery/calm_run.hpp"
+#include "discovery/candidate.hpp"
+#include "discovery/probes.hpp"
+#include "discovery/shipped.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/secret_references.hpp"
+
+namespace hearsay::discovery {
+namespace {
+
+using scenario::Member;
+using scenario::Table;
+using Keys = std::vector<std::string>;
+
+class Recognition {
+ public:
+  Recognition(runner::Runner& runner, Completion& done, const scenario::Scenario& read, const FirstRun& first,
+              Candidate server)
+      : runner_(runner), done_(done), read_(read), first_(first), server_(std::move(server)) {}
+
+  /// Returns false, and adds nothing, if neither members nor data can be checked.
+  bool add() {
+    for (NodeId node = 0; node < read_.cluster.nodes; ++node)
+      if (!server_.asks.contains(node)) table_of_node(tree_, read_, node).set("member", false);
+    add_access();
+    if (first_.is_silent) form_cluster();
+    if (const Keys all = {"members", "identity", "write", "read", "agree", "invariants"};
+        trouble_with(all).why.empty())
+      take(all);
+    else
+      take_one_by_one();
+    if (!has("members") && !has("write")) return false;
+    if (has_job() && has_formed_) tree_ = with(tree_, {"setup"});
+    name_unanswered_checks();
+    if (has("write") && !loses_without_faults_) add_expectations();
+    done_.notices.push_back(
+        fmt::format("The containers run {}, so Hearsay uses the requests for that server: {}",
+                    server_.program, fmt::join(taken_, ", ")));
+    if (!server_.has_refused_checks && is_everywhere("invariants") && is_everywhere("members") &&
+        has("members"))
+      add_operations();
+    finish();
+    return true;
+  }
+
+  /// A scenario has one list of members, and one kind of writes. A second cluster gets only its invariants.
+  void add_invariants() {
+    add_access();
+    take_if_it_judges({"invariants"});
+    if (!has("invariants")) return;
+    done_.notices.push_back(
+        fmt::format("Other containers run {}, so Hearsay checks its invariants there", server_.program));
+    finish();
+  }
+
+ private:
+  void add_access() {
+    for (const auto& [node, asks] : server_.asks)
+      if (const Member* const port = asks.find("port");
+          port != nullptr && scenario::server_of(read_.programs, node).port == 0)
+        table_of_node(tree_, read_, node).put(*port);
+    tree_ = with(tree_, {"values", "files", "absent", "outside", "login", "headers"});
+  }
+
+  void finish() {
+    if (server_.quiet)
+      tree_.table_at("clients").set_missing("quiet", scenario::Text{format_duration(*server_.quiet), {}});
+    scenario::conceal_secrets(tree_);
+    for (const auto& [node, asks] : server_.asks)
+      refer_to_mounted_passwords(tree_, read_, server_.shipped, node);
+    done_.tree = std::move(tree_);
+    done_.caveats.insert(done_.caveats.end(), server_.caveats.begin(), server_.caveats.end());
+  }
+
+  bool has(const char* key) const { return std::ranges::count(taken_, key) > 0; }
+  std::ptrdiff_t nodes_with(std::string_view key) const {
+    return std::ranges::count_if(server_.asks,
+                                 [key](const auto& each) { return each.second.find(key) != nullptr; });
+  }
+  bool is_everywhere(std::string_view key) const { return nodes_with(key) == std::ssize(server_.asks); }
+
+  bool has_job() const {
+    return std::ranges::any_of(first_.services, &metrics::Programs::Service::has_finished);
+  }
+
+  void name_unanswered_checks() {
+    for (const char* const key : {"members", "write", "agree"})
+      if (server_.shipped.table_at("nodes").find(key) != nullptr && !is_everywhere(key))
+        done_.notices.push_back(fmt::format(
+            "The usual {} of {} is left out on {} of {} nodes: its port is closed, it needs a password, or "
+            "their configuration does not allow it. A password from \"secrets\" needs \"login\" or "
+            "\"headers\" in a description",
+            quote(key), server_.program, std::ssize(server_.asks) - nodes_with(key), server_.asks.size()));
+  }
+
+  /// Returns the tree with these keys of the known server on its nodes.
+  Table with(Table tree, const Keys& keys) const {
+    for (const auto& [node, asks] : server_.asks)
+      for (const std::string& key : keys) {
+        const Member* const member = asks.find(key);
+        if (member == nullptr) continue;
+        Table added = {{*member}};
+        Table& service =
+            key == "absent" || key == "outside" ? tree.table_at("nodes") : table_of_node(tree, read_, node);
+        scenario::merge_nodes(added, std::move(service));
+        service = std::move(added);
+      }
+    return tree;
+  }
+
+  Trouble trouble_with(const Keys& keys) {
+    return trouble_of(runner_, without_faults(with(tree_, keys)),
+                      {"run.length=10s", "nodes.start_within=2m"});
+  }
+
+  void take(const Keys& keys) {
+    tree_ = with(tree_, keys);
+    std::ranges::copy_if(keys, std::back_inserter(taken_),
+                         [this](const std::string& key) { return nodes_with(key) > 0; });
+  }
+
+  /// Adds the server's own "setup", once. Returns whether it did.
+  bool form_cluster() {
+    if (nodes_with("setup") == 0 || std::exchange(has_setup_, true)) return false;
+    tree_ = with(tree_, {"setup"});
+    done_.caveats.emplace_back("The containers form no cluster by themselves, so Hearsay has joined them");
+    return true;
+  }
+
+  /// A check is left out only if its run could not judge it, as when the log lacks its lines.
+  Trouble take_if_it_judges(const Keys& keys) {
+    if (nodes_with(keys.front()) == 0) return {};
+    Trouble trouble = trouble_with(keys);
+    if (trouble.has_run() || trouble.writes_fail)
+      take(keys);
+    else
+      done_.notices.push_back(
+          fmt::format("The containers run {}, but its usual {} does not work here, and is left out: {}",
+                      server_.program, quote(keys.front()), trouble.why));
+    return trouble;
+  }
+
+  /// If the cluster does not form, "members" stays, and the command's own run tells which node is missing.
+  /// Hearsay does not finish the work of a job.
+  void take_one_by_one() {
+    if (nodes_with("members") > 0 && take_if_it_judges({"identity"}).has_run()) {
+      take({"members"});
+      has_formed_ =
+          trouble_with({}).has_run() || (!has_job() && form_cluster() && trouble_with({}).has_run());
+      if (!has_formed_) {
+        if (has_job() && !has_setup_ && nodes_with("setup") > 0)
+          done_.notices.emplace_back(
+              "Hearsay does not join the servers, since the file has a job that may be meant to do that");
+        done_.caveats.emplace_back(
+            "The cluster did not form within 2m, so Hearsay asks only for its members. If a service belongs "
+            "to another cluster, give it member = false in a description");
+        return;
+      }
+    }
+    take_if_it_judges({"agree"});
+    const Trouble trouble = take_if_it_judges({"invariants"});
+    if (const scenario::Text* const name = server_.shipped.find_text("formed_by");
+        name != nullptr && trouble.requests.contains(name->text))
+      throw CannotRun("the nodes know each other, but form no cluster that serves. Without any fault, " +
+                      trouble.why);
+    loses_without_faults_ = take_if_it_judges({"write", "read"}).bug.has_value() && !trouble.bug;
+  }
+
+  void add_expectations() {
+    const Member* const theirs = server_.shipped.find("expect");
+    if (theirs == nullptr) return;
+    tree_.set_missing("expect", scenario::Array());
+    auto& ours = std::get<scenario::Array>(tree_.find("expect")->node.value);
+    for (const scenario::Node& each : *theirs->node.as<scenario::Array>()) {
+      const std::string& that = each.as<Table>()->find_text("that")->text;
+      const auto is_on_it = [&](const scenario::Expectation& own) {
+        return own.source == scenario::Expectation::Source::written && own.condition.figure != nullptr &&
+               own.condition.figure->name == that.substr(0, that.find(' '));
+      };
+      if (std::ranges::none_of(read_.expectations, is_on_it)) ours.push_back(each);
+    }
+  }
+
+  /// These would change the cluster, so they are not tried. A command needs its program, and knows only the
+  /// usual port.
+  void add_operations() {
+    std::set<std::string> programs;
+    std::set<std::string> left_out;
+    const auto cannot_run = [&](const Member& request) {
+      const Table* const table = request.node.as<Table>();
+      const scenario::Text* const run = table == nullptr ? nullptr : table->find_text("run");
+      const std::string program = run == nullptr ? "" : run->text.substr(0, run->text.find(' '));
+      if (run == nullptr ||
+          (server_.is_as_shipped && std::ranges::all_of(server_.asks, [&](const auto& each) {
+             return first_.has_program(each.first, program);
+           })))
+        return false;
+      programs.insert(program);
+      left_out.insert(request.key);
+      return true;
+    };
+    for (auto& [node, asks] : server_.asks) {
+      std::erase_if(asks.members, cannot_run);
+      std::erase_if(asks.table_at("actions").members, cannot_run);
+    }
+    tree_ = with(tree_, {"join", "leave", "remove", "roles", "actions"});
+    if (!left_out.empty())
+      done_.notices.push_back(
+          fmt::format("{}, so these operations are left out: {}",
+                      server_.is_as_shipped ? fmt::format("The image lacks {}", fmt::join(programs, " and "))
+                                            : "The servers have their own ports or a password",
+                      fmt::join(left_out, ", ")));
+  }
+
+  runner::Runner& runner_;
+  Completion& done_;
+  const scenario::Scenario& read_;
+  const FirstRun& first_;
+  Candidate server_;
+  Table tree_ = done_.tree;
+  Keys taken_;
+  bool has_setup_ = false;
+  bool has_formed_ = true;
+  bool loses_without_faults_ = false;  // Then a lost version does not only warn.
+};
+
+/// Returns the nodes of each known program that several members run. The most frequent one comes first.
+std::vector<std::vector<NodeId>> nodes_of_known_programs(const scenario::Scenario& read,
+                                                         const Services& services) {
+  std::map<std::string_view, std::vector<NodeId>> known;
+  for (const NodeId node : nodes_with_images(read))
+    if (const auto servers = servers_behind(services.at(node).program);
+        !servers.empty() && !services[node].tcp.empty() && scenario::server_of(read.programs, node).is_member)
+      known[servers.front()->runs].push_back(node);
+  std::vector<std::vector<NodeId>> all;
+  for (const auto& [program, nodes] : known)
+    if (nodes.size() > 1) all.push_back(nodes);
+  std::ranges::stable_sort(all, std::greater(), &std::vector<NodeId>::size);
+  return all;
+}
+
+/// A server may exit with 0 after a bad option, and then looks like a job.
+void doubt_idle_jobs(const std::string& image, const scenario::Scenario& read, const Services& services,
+                     Completion& done) {
+  for (const NodeId node : nodes_with_images(read))
+    if (const scenario::Container& own = container_of(read, node);
+        services[node].has_finished && services[node].senders.empty() && !own.is_job && own.image == image)
+      done.caveats.push_back(
+          fmt::format("The service {} has the image of the servers, but exits without talking to them. "
+                      "Hearsay treats it as a job",
+                      name_of_service(read, node)));
+}
+
+void mark_recognized(const std::vector<NodeId>& nodes, const scenario::Scenario& read,
+                     const Services& services, Completion& done) {
+  const std::string program(servers_behind(services[nodes.front()].program).front()->runs);
+  for (const NodeId node : nodes)
+    table_of_node(done.tree, read, node).table_at("container").set_text("recognized", program);
+  doubt_idle_jobs(container_of(read, nodes.front()).image, read, services, done);
+}
+
+void name_unchecked_services(const Candidate& server, const scenario::Scenario& read,
+                             const Services& services, Completion& done) {
+  std::set<std::string> names;
+  for (const NodeId node : nodes_with_images(read))
+    if (!server.asks.contains(node) && !services[node].has_finished &&
+        scenario::server_of(read.programs, node).is_member)
+      names.insert(name_of_service(read, node));
+  if (!names.empty())
+    done.caveats.push_back(fmt::format(
+        "Hearsay did not check the members or the data of {}: they do not answer the requests for {}",
+        fmt::join(names, ", "), server.program));
+}
+
+void check_other_clusters(const std::vector<NodeId>& members, runner::Runner& runner, Completion& done,
+                          const scenario::Scenario& read, const FirstRun& first) {
+  for (const std::vector<NodeId>& nodes : nodes_of_known_programs(read, first.services))
+    if (nodes != members && talk_to_each_other(nodes, first.services))
+      for (const KnownServer* known : servers_behind(first.services[nodes.front()].program))
+        if (Candidate server = probed(runner, done.tree, read, *known, nodes, first.services);
+            server.asks.size() > 1)
+          Recognition(runner, done, read, first, std::move(server)).add_invariants();
+}
+
+}  // namespace
+
+Recognized recognize(runner::Runner& runner, Completion& done, const scenario::Scenario& read,
+                     const FirstRun& first) {
+  const std::set<NodeId> gossiping = gossiping_nodes(read, first.services);
+  std::optional<Completion> unchecked;
+  for (const std::vector<NodeId>& nodes : nodes_of_known_programs(read, first.services)) {
+    // Servers that never talk, beside services that do, are a cluster only if Hearsay can join them.
+    const bool are_idle = !gossiping.empty() && !talk_to_each_other(nodes, first.services);
+    Completion marked = done;
+    mark_recognized(nodes, read, first.services, marked);
+    for (const KnownServer* known : servers_behind(first.services[nodes.front()].program)) {
+      if (are_idle && asking_of(*known).table_at("nodes").find("setup") == nullptr) continue;
+      const Candidate server = probed(runner, marked.tree, read, *known, nodes, first.services);
+      if (server.asks.size() < 2 || !Recognition(runner, marked, read, first, server).add()) continue;
+      done = std::move(marked);
+      for (const NodeId node : gossiping)
+        if (std::ranges::count(nodes, node) == 0)
+          table_of_node(done.tree, read, node)
+              .table_at("container")
+              .set_missing("cluster", scenario::Text{first.services[node].program, {}});
+      check_other_clusters(nodes, runner, done, read, first);
+      name_unchecked_services(server, read, first.services, done);
+      return Recognized::with_checks;
+    }
+    if (!talk_to_each_other(nodes, first.services))
+      marked.caveats.push_back(
+          fmt::format("The containers that run {} never talk to each other, so they form no cluster",
+                      first.services[nodes.front()].program));
+    if (are_idle)
+      for (const NodeId node : nodes) table_of_node(done.tree, read, node).set("member", false);
+    else if (!unchecked)
+      unchecked = std::move(marked);
+  }
+  if (!unchecked) return Recognized::nothing;
+  done = *std::move(unchecked);
+  return Recognized::without_checks;
+}
+
+}  // namespace hearsay::discovery

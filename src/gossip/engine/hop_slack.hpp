@@ -1,0 +1,59 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "base/time.hpp"
+#include "metrics/commit_counter.hpp"
+#include "metrics/outcome.hpp"
+
+namespace hearsay::engine {
+
+/// Bounds the machine's part of each latency. It is at most World::slack for each hop of the version.
+class HopSlack {
+ public:
+  HopSlack(NodeId nodes, Duration per_hop) : nodes_(nodes), per_hop_(per_hop) {}
+
+  void opened() { versions_.push_back({.by_node = std::vector<std::uint16_t>(nodes_)}); }
+
+  void learned(Slot version, NodeId node, NodeId from) {
+    Hops& hops = versions_[version];
+    const int before = from == kInitiator ? 0 : hops.by_node[from];
+    hops.by_node[node] = static_cast<std::uint16_t>(std::min<int>(before + 1, UINT16_MAX));
+    hops.longest = std::max(hops.longest, hops.by_node[node]);
+  }
+
+  /// The slack of a version so far, and of one more hop that may be on its way.
+  Duration with_next_hop(Slot version) const { return of(version) + per_hop_; }
+
+  /// Notes the slack of the run, and when each version may have committed on an infinitely fast machine.
+  void add_to(metrics::Outcome& outcome, const metrics::Ledger& ledger) const {
+    Duration slack = 0;
+    for (metrics::VersionRecord& record : outcome.versions) {
+      const Slot version = ledger.find(record.version).value();
+      slack = std::max(slack, of(version));
+      if (ledger.complete(version) == kNever) continue;
+      const Tick earliest = std::max(record.published, ledger.complete(version) - of(version));
+      if (earliest <= ledger.deadline(version)) record.earliest = earliest;
+    }
+    outcome.clock = {.slack = slack};
+    if (outcome.recovery) outcome.recovery->late = slack;
+    if (outcome.served) outcome.served->late = slack;
+  }
+
+ private:
+  struct Hops {
+    std::vector<std::uint16_t> by_node;
+    std::uint16_t longest = 0;
+  };
+
+  Duration of(Slot version) const { return per_hop_ * versions_[version].longest; }
+
+  NodeId nodes_;
+  Duration per_hop_;
+  std::vector<Hops> versions_;  // by slot
+};
+
+}  // namespace hearsay::engine

@@ -1,0 +1,123 @@
+// What faults do to nodes. Only src/models/columns and src/programs have code of their own for this.
+
+#include <algorithm>
+#include <utility>
+
+#include "gossip/engine/engine.hpp"
+
+namespace hearsay::engine {
+
+void Engine::control(Tick now, const std::function<void(faults::NodeControl&)>& act) {
+  now_ = now;
+  changes_.clear();
+  controlled_ = true;
+  act(*this);
+  acted(now);
+  finish_instant();
+}
+
+void Engine::replace_faults(Tick now, const std::vector<scenario::Fault>& faults, Tick since) {
+  control(now, [&](faults::NodeControl& nodes) {
+    for (const std::size_t fault : network_.faults().replace(faults, since, nodes))
+      tell({.at = now, .kind = metrics::Event::Kind::close, .fate = static_cast<Fate>(fault + 1)});
+    acted_ = std::max(acted_, since - 1);  // do not report window changes before `since`
+  });
+}
+
+/// The node loses its timers, its notes and the messages that wait at it; with `wipe`, also its versions. Its
+/// timers stay in the queue, but `ring` ignores them because `downs_` has changed.
+bool Engine::kill(NodeId node, bool wipe) {
+  if (!is_up(node)) return false;
+  nodes_.take_down(node);
+  downs_.put(node, downs_[node] + 1);
+  down_at_.put(node, now_);
+  for (Slot version = 0; version < ledger_.opened(); ++version) timers_.drop(version, node);
+  holdings_.went_down(node, wipe);
+  ledger_.down(node, now_, network_.faults().acting());
+  serve(node);
+  if (wipe) ledger_.state().wipe(node, now_, ledger_.holding());
+  if (wipe) ledger_.wiped(node);
+  tell({.at = now_, .kind = metrics::Event::Kind::down, .life = ledger_.life(node), .to = node});
+  changes_.push_back({NodeChange::What::down, node});
+  inbox_.clear(node, [this](const Event& message) { take_in(message); });
+  return true;
+}
+
+bool Engine::restart(NodeId node) {
+  if (is_up(node)) return false;
+  nodes_.bring_up(node);
+  ledger_.up(node, now_);
+  serve(node);
+  tell({.at = now_, .kind = metrics::Event::Kind::up, .life = ledger_.life(node), .to = node});
+  changes_.push_back({NodeChange::What::up, node});
+  start(node);
+  return true;
+}
+
+void Engine::start(NodeId node) {
+  ActingNode me(*this, {.node = node, .at = now_, .name = downs_[node]});
+  protocol_->started(me);
+}
+
+/// A node that is down or paused serves nothing.
+void Engine::serve(NodeId node) {
+  ledger_.state().serve(node, nodes_.is_up(node) && !nodes_.is_paused(node), now_);
+}
+
+void Engine::pause(NodeId node) {
+  nodes_.pause(node);
+  attention_changed(node);
+}
+
+/// In one instant, the node answers all its waiting messages by what it knew before, learns from them, and
+/// rings the timers that expired during the pause. With sockets, the world has those messages. So the instant
+/// stays open until the next event for faults, before which the world delivers them.
+void Engine::resume(NodeId node) {
+  nodes_.resume(node);
+  if (nodes_.is_paused(node)) return;
+  attention_changed(node);
+  if (has_sockets_) open_until_ = now_ + 1;
+  for (const Event& timer : std::exchange(paused_timers_[node], {})) rung_timers_.push_back(timer);
+}
+
+void Engine::slow(NodeId node, faults::Slowness& by) {
+  nodes_.slow(node, by);
+  attention_changed(node);
+}
+
+void Engine::unslow(NodeId node, faults::Slowness& by) {
+  nodes_.unslow(node, by);
+  attention_changed(node);
+}
+
+void Engine::attention_changed(NodeId node) {
+  serve(node);
+  inbox_.attention_changed(node, now_);
+  changes_.push_back({NodeChange::What::attention, node});
+}
+
+void Engine::skew(NodeId node, double factor) {
+  nodes_.skew(node, factor, now_);
+  skewed_.push_back(node);
+}
+
+void Engine::unskew(NodeId node, double factor) {
+  nodes_.unskew(node, factor, now_);
+  skewed_.push_back(node);
+}
+
+/// Moves the timers of nodes whose clocks changed their speed.
+void Engine::retime() {
+  if (skewed_.empty()) return;
+  std::ranges::sort(skewed_);
+  const auto is_skewed = [this](const Event& event) {
+    return event.kind == Event::Kind::timer && std::ranges::binary_search(skewed_, event.node);
+  };
+  for (Event timer : queue_.take_if(is_skewed)) {
+    timer.at = nodes_.retimed(timer.node, timer.at);
+    queue_.push(timer);
+  }
+  skewed_.clear();
+}
+
+}  // namespace hearsay::engine

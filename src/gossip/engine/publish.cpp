@@ -1,0 +1,139 @@
+// How versions enter a run: the initiator publishes them, nodes write them, and outside clients bring them.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "faults/selection.hpp"
+#include "gossip/engine/engine.hpp"
+
+namespace hearsay::engine {
+namespace {
+
+/// On average, one in kDeletes entries deletes its key.
+constexpr std::uint32_t kDeletes = 10;
+
+/// Versions that clients write at node n get numbers above (n + 1) * kFirstOfNode.
+constexpr Version kFirstOfNode = 1'000'000'000;
+
+}  // namespace
+
+void Engine::publish(const Event& due) {
+  if (due.number != 0) {
+    timers_.rang(due.what, kInitiator);
+    return tell_cluster(due.what, due.at, due.number);
+  }
+  if (ledger_.opened() == kMaxVersions) return;
+  publish_next(due.at);
+  if (++published_ < scenario_.publish.versions)
+    queue_.push({.at = due.at + scenario_.publish.interval, .kind = Event::Kind::publish});
+}
+
+/// Outside clients may have taken numbers that the initiator must skip.
+void Engine::publish_next(Tick due) {
+  while (ledger_.find(++last_version_)) continue;
+  observer_.published(last_version_);
+  if (!writers_.empty()) return write_next(last_version_, due);
+  tell_cluster(open(last_version_, due), due, 0);
+}
+
+void Engine::tell_cluster(Slot version, Tick due, Round number) {
+  tries_.begin(version, due, number);
+  ActingNode initiator(*this, {.node = kInitiator, .at = due, .version = version, .round = number});
+  initiator.gossip(version, scenario_.publish.fanout);
+  maybe_over_.push_back(version);
+}
+
+/// A message of the initiator failed, or nobody will answer it.
+void Engine::fail_try(Slot version) {
+  const std::optional<Event> next = tries_.fail(version, now_, ledger_.deadline(version));
+  if (!next) return;
+  timers_.set(version, kInitiator);
+  next->at <= now_ ? publishing_.push_back(*next) : queue_.push(*next);
+}
+
+Slot Engine::open(Version version, Tick due, std::shared_ptr<const Write> write) {
+  const Slot slot = ledger_.open(version, due, std::move(write));
+  if (slot > 0 && ledger_.version(slot - 1) != version - 1) jumps_.push_back(slot);
+  network_.faults().unsettled();
+  network_.faults().opened(slot, version);
+  timers_.open();
+  if (slack_) slack_->opened();
+  end_ = std::max(end_, ledger_.deadline(slot));
+  queue_.push({.at = ledger_.deadline(slot) + 1, .what = slot, .kind = Event::Kind::deadline});
+  tell({.at = now_, .kind = metrics::Event::Kind::publish, .version = version});
+  return slot;
+}
+
+/// Room is kept for the versions that the scenario still publishes.
+bool Engine::has_room() const {
+  const bool endless = scenario_.publish.versions == scenario::kEndless;
+  const std::uint64_t to_come = endless ? 0 : scenario_.publish.versions - published_;
+  return ledger_.opened() + to_come < kMaxVersions && !ledger_.state().full();
+}
+
+std::optional<Slot> Engine::open_foreign(Version version, Tick now, std::shared_ptr<const Write> write) {
+  if (!has_room()) return std::nullopt;
+  now_ = now;
+  const Slot slot = open(version, now, std::move(write));
+  ledger_.foreign(slot);
+  return slot;
+}
+
+std::optional<Version> Engine::publish_now(Tick now) {
+  if (ledger_.opened() == kMaxVersions) return std::nullopt;
+  control(now, [&](faults::NodeControl&) { publish_next(now); });
+  return last_version_;
+}
+
+// Versions that carry entries. A node writes such a version itself: it stamps it once, by its own clock, and
+// holds it at once.
+
+/// The nodes that write the scenario's versions; none if its versions carry nothing.
+std::vector<NodeId> Engine::writers_of(const scenario::Scenario& scenario) {
+  if (scenario.publish.entries == 0) return {};
+  const scenario::Fault nothing = {};
+  const faults::Context context = faults::context_of(nothing, scenario.seed, scenario.cluster.nodes);
+  return faults::Selection(scenario.publish.writers, context, "writers").nodes(0);
+}
+
+/// Draws a node to write the version. If this node cannot write now, the next one that can does it. If no
+/// node can, the version never enters.
+void Engine::write_next(Version version, Tick due) {
+  const auto number = static_cast<std::uint32_t>(version);
+  const Block drawn = draws_of_writes_.block(number, 0, 0, 0);
+  const std::size_t first = scaled(writers_.size(), drawn[0]);
+  std::size_t tried = 0;
+  const auto writer = [&] { return writers_[(first + tried) % writers_.size()]; };
+  while (tried < writers_.size() && (!nodes_.is_up(writer()) || nodes_.is_paused(writer()))) ++tried;
+  if (tried == writers_.size()) return maybe_over_.push_back(open(version, due));
+  std::vector<Entry> entries;
+  for (std::uint32_t i = 0; i < scenario_.publish.entries; ++i) {
+    const std::uint64_t key = (scaled(scenario_.publish.keys, drawn[1]) + i) % scenario_.publish.keys;
+    const bool deletes = scaled(kDeletes, draws_of_writes_.block(number, i, 1, 0)[0]) == 0;
+    entries.push_back({.key = fmt::format("key{}", key + 1),
+                       .value = deletes ? std::nullopt : std::optional(fmt::format("{}", version))});
+  }
+  write(version, writer(), std::move(entries), due);
+}
+
+Slot Engine::write(Version version, NodeId node, std::vector<Entry> entries, Tick due) {
+  const Stamp last = ledger_.state().latest(node);
+  const auto clock = static_cast<Tick>(nodes_.local_time(node, due));
+  const Stamp stamp =
+      clock > last.time ? Stamp{clock, 0, version} : Stamp{last.time, last.count + 1, version};
+  const Slot slot = open(version, due, std::make_shared<const Write>(Write{stamp, std::move(entries)}));
+  learn({slot, node, kInitiator, due});
+  return slot;
+}
+
+std::optional<Version> Engine::write_outside(Tick now, NodeId node, Entry entry) {
+  if (!has_room()) return std::nullopt;
+  Version version = (Version{node} + 1) * kFirstOfNode + 1;
+  while (ledger_.find(version)) ++version;
+  control(now, [&](faults::NodeControl&) { ledger_.foreign(write(version, node, {std::move(entry)}, now)); });
+  return version;
+}
+
+}  // namespace hearsay::engine

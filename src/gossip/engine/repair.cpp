@@ -1,0 +1,47 @@
+// A run is done when its last version has settled. Restarted nodes may still lack older versions then, and
+// the faster the gossip is, the more they lack. So a protocol that repairs may go on until the last deadline.
+// That changes only what nodes hold in the end. All else is measured before, and the trace ends there.
+
+#include <algorithm>
+#include <utility>
+
+#include "faults/heal.hpp"
+#include "gossip/engine/engine.hpp"
+
+namespace hearsay::engine {
+
+bool Engine::start_repair() {
+  if (measured_ || !protocol_->repairs || now_ >= end_ || !done()) return false;
+  const faults::Layer& faults = network_.faults();
+  const auto blocks = [this](const scenario::Fault& fault) {
+    return faults::still_cuts_off(fault, scenario_, end_);
+  };
+  if ((faults.may_kill() && faults.next_action() <= end_) || std::ranges::any_of(scenario_.faults, blocks))
+    return false;
+  gap_ = ledger_.find_gap({});
+  if (!gap_) return false;
+  events_ = nullptr;
+  ledger_.tell(nullptr);
+  metrics::Ledger copy = ledger_;
+  measured_ = close(copy, false);
+  return true;
+}
+
+/// A node that restarts meanwhile may open a gap before the present one, so the search wraps around.
+void Engine::find_next_gap() {
+  gap_ = ledger_.find_gap(gap_.value());
+  if (!gap_) gap_ = ledger_.find_gap({});
+}
+
+/// A node that was down at the end of the measurement, and had no time to catch up, lowers no coverage.
+metrics::Outcome Engine::with_repairs(const metrics::Outcome& repaired) {
+  metrics::Outcome outcome = std::move(measured_).value();
+  for (std::size_t i = 0; i < outcome.versions.size(); ++i)
+    outcome.versions[i].coverage = std::max(outcome.versions[i].coverage, repaired.versions[i].coverage);
+  if (outcome.served && !outcome.served->apart.empty()) outcome.served = repaired.served;
+  outcome.restarted = repaired.restarted;
+  outcome.interrupted = repaired.interrupted;
+  return outcome;
+}
+
+}  // namespace hearsay::engine

@@ -1,0 +1,32 @@
+#include "gossip/protocol/contacts.hpp"
+
+namespace hearsay::protocol {
+namespace {
+
+/// In every round, a node tells another one which versions it holds. The other node tells the versions that
+/// the first one lacks (pull), asks for those that it lacks itself (push), or both.
+class AntiEntropy final : public Protocol {
+ public:
+  explicit AntiEntropy(const scenario::Gossip& gossip) : contacts_(contacts_of(gossip)) { repairs = true; }
+
+  void started(Node& me) override { contacts_.begin(me, kNoVersion); }
+  void timer(Node& me, Slot, Round round) override { contacts_.exchange(me, round); }
+  Payload hear(Node& me, NodeId, const Payload& said) override { return contacts_.compare(me, said); }
+
+ private:
+  Contacts contacts_;
+};
+
+}  // namespace
+
+Kind anti_entropy() {
+  return {.declaration = {.name = "anti-entropy",
+                          .summary = "two nodes compare what they hold, and send what the other lacks",
+                          .parameters = {direction("push-pull"), kFanout, kInterval, kTiming},
+                          .worlds = "sim, live"},
+          .delivers = true,
+          .source = kDemers,
+          .make = make<AntiEntropy>};
+}
+
+}  // namespace hearsay::protocol

@@ -1,0 +1,108 @@
+#include "gossip/protocol/beliefs.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "base/portable_math.hpp"
+#include "base/random.hpp"
+
+namespace hearsay::protocol {
+namespace {
+
+// Defaults of memberlist, the same in all profiles.
+constexpr double kSlowestProbes = 8;     // AwarenessMaxMultiplier: a node that hears nobody probes less often
+constexpr double kLongestSuspicion = 6;  // SuspicionMaxTimeoutMult: if no other node confirms a suspicion
+
+/// Many random numbers within one call of the protocol.
+class Dice {
+ public:
+  explicit Dice(const Node& me) : key_(me.random(std::numeric_limits<std::uint64_t>::max()), "dice") {}
+
+  std::uint32_t below(std::uint64_t range) {
+    return static_cast<std::uint32_t>(scaled(range, key_.block(thrown_++, 0, 0, 0)[0]));
+  }
+
+ private:
+  Key key_;
+  std::uint32_t thrown_ = 0;
+};
+
+/// All peers of a node. In a large cluster, an evenly spaced sample that begins `offset` nodes further on.
+std::vector<NodeId> sample_of_peers(const Node& me, NodeId offset) {
+  constexpr std::uint64_t kMostPeers = 64;
+  const std::uint64_t peers = me.nodes() - 1;
+  const std::uint64_t count = std::min(peers, kMostPeers);
+  std::vector<NodeId> sample;
+  sample.reserve(count);
+  for (std::uint64_t i = 0; i < count; ++i)
+    sample.push_back(static_cast<NodeId>((me.id() + 1 + (offset + i * peers / count) % peers) % me.nodes()));
+  return sample;
+}
+
+}  // namespace
+
+Beliefs::Beliefs(const scenario::Gossip& gossip)
+    : probe_(gossip.get<Duration>("probe")),
+      suspicion_(static_cast<double>(gossip.get<std::uint64_t>("suspicion"))),
+      to_dead_(gossip.get<Duration>("to_dead")) {}
+
+// Each node probes all its peers in turn. The more nodes are on its side, the sooner one of them probes the
+// silent peer. That probe fails after one more interval.
+const Beliefs::Delays& Beliefs::delays(Node& me, Tick begin) {
+  delays_.resize(me.nodes());
+  Delays& known = delays_[me.id()];
+  if (known.begin == begin) return known;
+  const std::vector<NodeId> sample = sample_of_peers(me, 0);
+  const auto heard = std::ranges::count_if(sample, [&](NodeId peer) {
+    const Silence silence = me.silence(peer);
+    return begin < silence.begin || begin >= silence.end;
+  });
+  const double peers = me.nodes() - 1;
+  const double side = 1 + peers * static_cast<double>(heard) / static_cast<double>(sample.size());
+  const double probes = (1 + peers / (side + 1)) * (heard == 0 && peers > 1 ? kSlowestProbes : 1);
+  const double suspected = suspicion_ * std::max(1.0, portable_ln(peers + 1) / portable_ln(10)) *
+                           (heard == 0 && peers > 2 ? kLongestSuspicion : 1);
+  const auto time_of = [this](double intervals) {
+    return static_cast<Duration>(std::min<double>(intervals * static_cast<double>(probe_), kLongest));
+  };
+  return known = {begin, time_of(probes), time_of(probes + suspected)};
+}
+
+Beliefs::State Beliefs::of(Node& me, NodeId peer) {
+  const Silence silence = me.silence(peer);
+  if (silence.begin == kNever || silence.end <= merged_) return State::alive;
+  const Delays& after = delays(me, silence.begin);
+  const Duration passed = me.now() - silence.begin;
+  if (std::min(silence.end - silence.begin, passed) < after.dead)  // a suspect that is back refutes at once
+    return silence.end > me.now() && passed >= after.suspect ? State::suspect : State::alive;
+  return passed - after.dead > to_dead_ ? State::long_dead : State::dead;
+}
+
+// Like memberlist, this gives up after three draws for each node. The second bound keeps a node that is cut
+// off from a large cluster cheap.
+std::vector<NodeId> Beliefs::pick(Node& me, std::uint64_t count, State worst) {
+  constexpr std::uint64_t kDrawsForEach = 100;
+  std::vector<NodeId> picked;
+  Dice dice(me);
+  std::uint64_t draws = std::min(std::uint64_t{3} * me.nodes(), kDrawsForEach * count);
+  for (; draws > 0 && picked.size() < count; --draws) {
+    const NodeId peer = dice.below(me.nodes());
+    if (peer != me.id() && std::ranges::find(picked, peer) == picked.end() && of(me, peer) <= worst)
+      picked.push_back(peer);
+  }
+  return picked;
+}
+
+std::vector<NodeId> Beliefs::pick_dead(Node& me) {
+  Dice dice(me);
+  std::vector<NodeId> dead = sample_of_peers(me, dice.below(me.nodes()));
+  const std::size_t alive = 1 + std::erase_if(dead, [&](NodeId peer) { return of(me, peer) < State::dead; });
+  if (dice.below(alive) >= dead.size()) return {};
+  return {dead[dice.below(dead.size())]};
+}
+
+void Beliefs::met(Node& me, NodeId peer) {
+  if (me.silence(peer).end <= me.now() && of(me, peer) >= State::dead) merged_ = me.now();
+}
+
+}  // namespace hearsay::protocol

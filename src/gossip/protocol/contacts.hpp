@@ -1,0 +1,76 @@
+#pragma once
+
+// What several protocols have in common: in every round, a node contacts random others, to give them versions
+// (push), to get versions from them (pull), or both.
+
+#include "gossip/protocol/protocols.hpp"
+
+namespace hearsay::protocol {
+
+inline constexpr std::string_view kDemers =
+    "A. Demers et al., \"Epidemic algorithms for replicated database maintenance\", PODC 1987";
+
+inline Parameter direction(std::string_view fallback) {
+  return {"direction",
+          ParameterType::choice,
+          fallback,
+          "whether nodes send versions to their contacts, ask them for versions, or both",
+          {"push", "pull", "push-pull"}};
+}
+inline const Parameter kTiming =
+    Parameter::choice("timing", {"staggered", "aligned"},
+                      "each node has rounds of its own, or all act at once, at multiples of the interval");
+
+// Parameters of `swim` and `memberlist`.
+inline const Parameter kRetransmit =
+    Parameter::count("retransmit", "4", {1, 1'000'000},
+                     "a node sends a version this many times for each digit of the number of nodes");
+inline const Parameter kExchangeInterval = Parameter::duration(
+    "exchange", "30s", {0}, "time between comparisons with a random node, longer above 32 nodes; 0s: never");
+
+struct Contacts {
+  std::uint64_t fanout = 1;
+  Duration interval = kSecond;
+  bool aligned = false;
+  bool push = true;
+  bool pull = true;
+
+  /// `begin` sets the timer of the first round, and `go_on` that of the round after `round`.
+  void begin(Node& me, Slot version, Round first = 1) const {
+    me.after(me.until_round(interval, aligned), version, first);
+  }
+  void go_on(Node& me, Slot version, Round round) const { me.after(interval, version, round + 1); }
+
+  /// A round of an exchange: the node says which versions it holds.
+  void exchange(Node& me, Round round) const {
+    me.gossip({.holds = me.held()}, fanout);
+    go_on(me, kNoVersion, round);
+  }
+
+  /// Answers an exchange: tells the versions that the peer lacks, and asks for the versions that `me` lacks.
+  Payload compare(Node& me, const Payload& said) const {
+    if (!said.tells.empty() || !said.wants.empty()) return {};
+    const Versions held = me.held();
+    Payload answer;
+    if (pull) answer.tells = held - said.holds;
+    if (push) answer.wants = said.holds - held;
+    return answer;
+  }
+};
+
+/// Reads the parameters `fanout`, `interval` and `timing`.
+inline Contacts rounds_of(const scenario::Gossip& gossip) {
+  return {.fanout = gossip.get<std::uint64_t>("fanout"),
+          .interval = gossip.get<Duration>("interval"),
+          .aligned = gossip.is("timing", "aligned")};
+}
+
+/// Reads these three parameters and `direction`.
+inline Contacts contacts_of(const scenario::Gossip& gossip) {
+  Contacts contacts = rounds_of(gossip);
+  contacts.push = !gossip.is("direction", "pull");
+  contacts.pull = !gossip.is("direction", "push");
+  return contacts;
+}
+
+}  // namespace hearsay::protocol

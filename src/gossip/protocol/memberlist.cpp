@@ -1,0 +1,297 @@
+// How Serf spreads user events over hashicorp/memberlist. Names in comments are those of their sources.
+
+#include <algorithm>
+#include <bit>
+#include <utility>
+#include <vector>
+
+#include "gossip/protocol/beliefs.hpp"
+#include "gossip/protocol/contacts.hpp"
+#include "gossip/protocol/send_queue.hpp"
+
+namespace hearsay::protocol {
+namespace {
+
+// Bytes of a packet that carry no name and no payload of an event.
+constexpr std::uint64_t kPacketHeader = 2;
+constexpr std::uint64_t kEventFrame = 35;  // Serf's encoding of an event, and its place in the packet
+constexpr std::uint64_t kPingBytes = 65;   // about; it depends on the names of nodes
+constexpr std::uint64_t kAckBytes = 150;   // about; Serf adds the node's network coordinate
+
+constexpr Duration kReconnectInterval = 30 * kSecond;
+
+// Linux sends a lost segment again after this time, which then doubles.
+constexpr Duration kHandshakeRetry = kSecond;
+constexpr Duration kDataRetry = 200 * kMillisecond;
+
+class Memberlist final : public Protocol {
+ public:
+  explicit Memberlist(const scenario::Gossip& gossip)
+      : rounds_(rounds_of(gossip)),
+        pings_(gossip.is("carrier", "pings")),
+        retransmit_(static_cast<std::uint32_t>(gossip.get<std::uint64_t>("retransmit"))),
+        event_bytes_(gossip.get<std::uint64_t>("size") + kEventFrame),
+        packet_(gossip.get<std::uint64_t>("packet")),
+        buffer_(gossip.get<std::uint64_t>("buffer")),
+        exchange_(gossip.get<Duration>("exchange")),
+        timeout_(gossip.get<Duration>("timeout")),
+        probe_(gossip.get<Duration>("probe")),
+        beliefs_(gossip) {
+    one_way = true;
+    repairs = exchange_ != 0;
+  }
+
+  /// A node that starts again has an empty queue, and joins: it exchanges its state at once.
+  void started(Node& me) override {
+    members_.resize(me.nodes());
+    Member& member = members_[me.id()];
+    const bool joins = member.timers != 0;
+    member = {.timers = member.timers};
+    me.held().for_each([&](Slot version) { witness(me, times_[version]); });
+    set(me, Timer::reconnect, 1 + static_cast<Duration>(me.random(kReconnectInterval)));
+    if (exchange_ != 0) set(me, Timer::exchange, me.until_round(exchange_interval(me), rounds_.aligned));
+    if (pings_) set(me, Timer::gossip, me.until_round(rounds_.interval, rounds_.aligned));
+    if (joins) connect(me, beliefs_.pick(me, 1, Beliefs::State::alive));
+  }
+
+  /// The first node that learns a version gives it a Lamport time.
+  void learned(Node& me, Slot version) override {
+    Member& member = members_[me.id()];
+    if (version >= times_.size()) times_.resize(version + 1);
+    if (times_[version] == 0) times_[version] = member.clock;
+    witness(me, times_[version]);
+    if (member.merged_at == me.now() && member.merged.has(version)) return;
+    if (room(0) == 0 || me.nodes() == 1) return;
+    member.queue.add(version);
+    if (pings_) return;
+    if (!std::exchange(member.gossips, true))
+      set(me, Timer::gossip, me.until_round(rounds_.interval, rounds_.aligned));
+    if (!std::exchange(member.probes, true)) set(me, Timer::probe, me.until_round(probe_, rounds_.aligned));
+  }
+
+  void timer(Node& me, Slot, Round round) override {
+    switch (static_cast<Timer>(round % kKinds)) {
+      case Timer::gossip:
+        return gossip(me);
+      case Timer::probe:
+        return probe(me);
+      case Timer::exchange:
+        set(me, Timer::exchange, exchange_interval(me));
+        return connect(me, beliefs_.pick(me, 1, Beliefs::State::alive));
+      case Timer::reconnect:
+        set(me, Timer::reconnect, kReconnectInterval);
+        return connect(me, beliefs_.pick_dead(me));
+      case Timer::segment:
+        return send_again(me, round);
+    }
+  }
+
+  Payload hear(Node& me, NodeId from, const Payload& said) override {
+    if (from == kInitiator) return rounds_.compare(me, said);
+    if (said.transport == Transport::tcp) {
+      hear_segment(me, from, said);
+      return {};
+    }
+    refuse_old(me, said.tells);
+    if (said.tag == kPing) send_packet(me, from, kAckBytes);
+    return {};
+  }
+
+ private:
+  /// A timer's round is unique for its node. The remainder of the round tells the kind.
+  enum class Timer : Round { gossip, probe, exchange, reconnect, segment };
+  static constexpr Round kKinds = 5;
+  static constexpr std::uint32_t kPing = 1;  // the tag of a packet that asks for an ack
+
+  /// An exchange of state (pushPull) takes four segments of TCP, in turns. Its sender repeats each segment
+  /// until it has arrived, or the time is over.
+  enum class Step { syn, syn_ack, push, pull };
+  struct Segment {
+    Step step;
+    NodeId to;
+    Tick until;
+    Payload payload = {};     // its tag is the round of its first timer
+    std::uint64_t clock = 0;  // of the sender
+    Duration retry = 0;
+    Round timer = 0;
+  };
+
+  struct Member {
+    Round timers = 0;         // how many it has set
+    std::uint64_t clock = 1;  // the Lamport time of its next event
+    SendQueue queue = {};
+    bool gossips = false;  // these timers run only while the queue has versions
+    bool probes = false;
+    std::vector<Segment> segments = {};  // on their way
+    Versions merged = {};                // came with an exchange at `merged_at`; Serf does not gossip these
+    Tick merged_at = kNever;
+  };
+
+  Round set(Node& me, Timer kind, Duration delay) {
+    const Round round = ++members_[me.id()].timers * kKinds + static_cast<Round>(kind);
+    me.after(delay, kNoVersion, round);
+    return round;
+  }
+
+  // ---- The event buffer.
+
+  void witness(const Node& me, std::uint64_t time) {
+    std::uint64_t& clock = members_[me.id()].clock;
+    clock = std::max(clock, time + 1);
+  }
+
+  bool is_old(const Node& me, Slot version) const {
+    const bool has_time = version < times_.size() && times_[version] != 0;
+    return has_time && times_[version] + buffer_ < members_[me.id()].clock;
+  }
+
+  void refuse_old(Node& me, const Versions& told) const {
+    told.for_each([&](Slot version) {
+      if (is_old(me, version)) me.refuse(version);
+    });
+  }
+
+  // ---- Packets of UDP.
+
+  /// How many versions fit into a packet beside a message of `used` bytes.
+  std::uint64_t room(std::uint64_t used) const {
+    return (packet_ - std::min(packet_, kPacketHeader + used)) / event_bytes_;
+  }
+
+  /// The digits are log10(nodes + 1), rounded up. Serf counts dead nodes, too.
+  void send_packet(Node& me, NodeId to, std::uint64_t used, std::uint32_t tag = 0) {
+    Versions news = members_[me.id()].queue.pack(room(used), retransmit_ * digits_of(me.nodes()));
+    if (!news.empty() || tag == kPing)
+      me.send(to, {.tells = std::move(news), .transport = Transport::udp, .tag = tag});
+  }
+
+  void gossip(Node& me) {
+    for (const NodeId peer : beliefs_.pick(me, rounds_.fanout, Beliefs::State::dead))
+      send_packet(me, peer, pings_ ? kPingBytes : 0, pings_ ? kPing : 0);
+    Member& member = members_[me.id()];
+    member.gossips = pings_ || !member.queue.empty();
+    if (member.gossips) set(me, Timer::gossip, rounds_.interval);
+  }
+
+  /// In each interval, a node sends one ping, and on average one ack. Both carry versions.
+  void probe(Node& me) {
+    std::uint64_t used = kPingBytes;
+    for (const NodeId peer : beliefs_.pick(me, 2, Beliefs::State::suspect))
+      send_packet(me, peer, std::exchange(used, kAckBytes));
+    Member& member = members_[me.id()];
+    member.probes = !member.queue.empty();
+    if (member.probes) set(me, Timer::probe, probe_);
+  }
+
+  // ---- The exchange of state over TCP.
+
+  /// pushPullScale: the interval is twice as long from 33 nodes on, three times from 65 on, and so on.
+  Duration exchange_interval(const Node& me) const {
+    return exchange_ * (1 + std::bit_width((me.nodes() - 1) / 32));
+  }
+
+  /// `exchange = "0s"` turns off every exchange, also to join and to reconnect.
+  void connect(Node& me, const std::vector<NodeId>& peers) {
+    if (exchange_ != 0 && !peers.empty()) send_segment(me, {Step::syn, peers.front(), me.now() + timeout_});
+  }
+
+  /// Serf sends its whole buffer. To the same effect, this sends only what the peer does not hold.
+  void send_segment(Node& me, Segment segment, const Versions& held_by_peer = {}) {
+    Member& member = members_[me.id()];
+    const bool has_state = segment.step >= Step::push;
+    if (segment.step == Step::syn_ack || segment.step == Step::push) segment.payload.holds = me.held();
+    if (has_state)
+      (me.held() - held_by_peer).for_each([&](Slot version) {
+        if (!is_old(me, version)) segment.payload.tells.add(version);
+      });
+    segment.clock = member.clock;
+    segment.retry = has_state ? kDataRetry : kHandshakeRetry;
+    segment.payload.transport = Transport::tcp;
+    segment.payload.tag = segment.timer = set(me, Timer::segment, segment.retry);
+    me.send(segment.to, segment.payload);
+    member.segments.push_back(std::move(segment));
+  }
+
+  void send_again(Node& me, Round timer) {
+    std::vector<Segment>& segments = members_[me.id()].segments;
+    std::erase_if(segments, [&](const Segment& each) { return each.until < me.now(); });
+    const auto segment = std::ranges::find(segments, timer, &Segment::timer);
+    if (segment == segments.end()) return;
+    segment->retry *= 2;
+    segment->timer = set(me, Timer::segment, segment->retry);
+    me.send(segment->to, segment->payload);
+  }
+
+  /// The receiver takes the segment from its sender. That stands for an acknowledgement. A lost one would
+  /// only cause a copy, which changes nothing.
+  void hear_segment(Node& me, NodeId from, const Payload& said) {
+    std::vector<Segment>& segments = members_[from].segments;
+    const auto found =
+        std::ranges::find(segments, said.tag, [](const Segment& each) { return each.payload.tag; });
+    if (found == segments.end() || found->until < me.now())
+      return said.tells.for_each([&](Slot version) { me.refuse(version); });
+    const Segment segment = std::move(*found);
+    segments.erase(found);
+    if (segment.step == Step::syn) return send_segment(me, {Step::syn_ack, from, segment.until});
+    if (segment.step == Step::syn_ack)  // the connection stands, and the timeout begins again
+      return send_segment(me, {Step::push, from, me.now() + timeout_}, said.holds);
+    if (segment.step == Step::push) send_segment(me, {Step::pull, from, segment.until}, said.holds);
+    merge(me, said.tells, segment.clock);
+    beliefs_.met(me, from);
+  }
+
+  /// MergeRemoteState: the peer's clock comes first, so it can make versions too old.
+  void merge(Node& me, const Versions& told, std::uint64_t clock) {
+    witness(me, clock - 1);
+    refuse_old(me, told);
+    Member& member = members_[me.id()];
+    member.merged = std::exchange(member.merged_at, me.now()) == me.now() ? member.merged | told : told;
+  }
+
+  Contacts rounds_;
+  bool pings_;
+  std::uint32_t retransmit_;
+  std::uint64_t event_bytes_;
+  std::uint64_t packet_;
+  std::uint64_t buffer_;
+  Duration exchange_;
+  Duration timeout_;
+  Duration probe_;
+  Beliefs beliefs_;
+  std::vector<Member> members_;
+  std::vector<std::uint64_t> times_;  // the Lamport time of each version; 0: no node has learned it
+};
+
+}  // namespace
+
+Kind memberlist() {
+  return {
+      .declaration =
+          {.name = "memberlist",
+           .summary = "swim as Serf does it: packets have a budget, nodes exchange their state over TCP, "
+                      "give up on dead peers, and refuse old versions",
+           .parameters =
+               {Parameter::count("fanout", "3", {1, kAllNodes}, "distinct random peers a round"),
+                Parameter::duration("interval", "200ms", {kMicrosecond}, "time between rounds"), kRetransmit,
+                kExchangeInterval,
+                Parameter::count("size", "8", {1, 1'000'000}, "bytes of the name and payload of a version"),
+                Parameter::count("packet", "1400", {1, 65'507},
+                                 "bytes of a packet; a version takes its size and 35 more"),
+                Parameter::count("buffer", "512", {1, kMaxVersions},
+                                 "a node refuses a version that is more than this many Lamport times old"),
+                Parameter::duration("timeout", "10s", {kMicrosecond},
+                                    "time to connect over TCP, and then to exchange the state"),
+                Parameter::duration("probe", "1s", {kMicrosecond}, "time between the pings of a node"),
+                Parameter::count("suspicion", "4", {1, 1'000},
+                                 "a suspect is dead after so many probes, times log10 of the nodes"),
+                Parameter::duration("to_dead", "30s", {0}, "how long nodes still gossip to a dead peer"),
+                Parameter::choice("carrier", {"gossip", "pings"},
+                                  "gossip: nodes send only updates; pings: all ping every round, and acks "
+                                  "carry updates, too"),
+                kTiming},
+           .worlds = "sim, live"},
+      .source = "the sources of hashicorp/memberlist 0.2.2 and hashicorp/serf 0.9.4",
+      .make = make<Memberlist>};
+}
+
+}  // namespace hearsay::protocol

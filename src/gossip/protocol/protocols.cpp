@@ -1,0 +1,26 @@
+#include "gossip/protocol/protocols.hpp"
+
+#include "base/check.hpp"
+
+namespace hearsay::protocol {
+
+const std::vector<Kind>& protocols() {
+// Declares the function of a protocol, and calls it.
+#define ROW(name)       \
+  [] {                  \
+    extern Kind name(); \
+    return name();      \
+  }()
+  static const std::vector<Kind> table = {ROW(push),      ROW(rumor), ROW(anti_entropy),
+                                          ROW(push_pull), ROW(swim),  ROW(memberlist)};
+#undef ROW
+  return table;
+}
+
+std::unique_ptr<Protocol> make_protocol(const scenario::Gossip& gossip) {
+  for (const Kind& kind : protocols())
+    if (kind.declaration.name == gossip.protocol) return kind.make(gossip);
+  HEARSAY_CHECK(false, "no such protocol: " + gossip.protocol);
+}
+
+}  // namespace hearsay::protocol

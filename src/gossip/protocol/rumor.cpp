@@ -1,0 +1,98 @@
+#include "gossip/protocol/contacts.hpp"
+
+namespace hearsay::protocol {
+namespace {
+
+// The parts of a node's note on a version. A note of 0 means that the node does not spread the version.
+constexpr std::uint32_t kUseless = 1;  // it told a node that knew the version, in this round
+constexpr std::uint32_t kUseful = 2;   // it told a node that needed the version, in this round
+constexpr std::uint32_t kRound = 4;    // note / kRound is 1 + the number of useless rounds in a row
+
+/// In every round, a node sends each version that interests it to others (push), or asks others for the
+/// versions that interest them (pull), or both.
+class Rumor final : public Protocol {
+ public:
+  explicit Rumor(const scenario::Gossip& gossip)
+      : contacts_(contacts_of(gossip)),
+        blind_(gossip.is("interest", "blind")),
+        coin_(gossip.is("stop", "coin")),
+        k_(gossip.get<std::uint64_t>("k")) {}
+
+  void started(Node& me) override {
+    if (contacts_.pull) contacts_.begin(me, kNoVersion);
+  }
+
+  void learned(Node& me, Slot version) override {
+    me.note(version) = kRound;
+    contacts_.begin(me, version);
+  }
+
+  void timer(Node& me, Slot version, Round round) override {
+    if (version == kNoVersion) {
+      me.gossip(Payload{}, contacts_.fanout);
+    } else {
+      if (round > 1 && !stays_interested(me, version)) return;
+      if (contacts_.push) me.gossip(version, contacts_.fanout);
+    }
+    contacts_.go_on(me, version, round);
+  }
+
+  /// The versions go as a message, not as the answer. Only a message is answered, and the answer tells
+  /// whether they were needed.
+  Payload hear(Node& me, NodeId from, const Payload& said) override {
+    if (!contacts_.pull || !said.tells.empty()) return {};
+    const Versions interesting = me.noted();
+    if (!interesting.empty()) me.send(from, {.tells = interesting});
+    return {};
+  }
+
+  void answered(Node& me, NodeId, const Payload& said, const Payload& answer) override {
+    said.tells.for_each([&](Slot version) {
+      std::uint32_t& note = me.note(version);
+      if (note != 0) note |= answer.holds.has(version) ? kUseless : kUseful;
+    });
+  }
+
+ private:
+  /// Call this after a round. A round in which nobody needed the version counts against the version.
+  bool stays_interested(Node& me, Slot version) const {
+    std::uint32_t& note = me.note(version);
+    const std::uint32_t told = blind_ ? kUseless : note % kRound;
+    note -= note % kRound;
+    if (told != kUseless) {
+      if (told != 0) note = kRound;
+      return true;
+    }
+    note += kRound;
+    if (coin_ ? me.random(k_) == 0 : note / kRound > k_) note = 0;
+    return note != 0;
+  }
+
+  Contacts contacts_;
+  bool blind_;
+  bool coin_;
+  std::uint64_t k_;
+};
+
+}  // namespace
+
+Kind rumor() {
+  return {.declaration =
+              {.name = "rumor",
+               .summary = "a node spreads a version until too many others know it already",
+               .parameters =
+                   {direction("push"),
+                    Parameter::choice("interest", {"feedback", "blind"},
+                                      "counts rounds that reached no new node, or all rounds"),
+                    Parameter::choice(
+                        "stop", {"counter", "coin"},
+                        "a node stops after k counted rounds in a row, or with probability 1/k in each"),
+                    Parameter::count("k", "3", {1, 1'000'000},
+                                     "how long a node keeps spreading a version: see stop"),
+                    kFanout, kInterval, kTiming},
+               .worlds = "sim, live"},
+          .source = kDemers,
+          .make = make<Rumor>};
+}
+
+}  // namespace hearsay::protocol

@@ -1,0 +1,88 @@
+#include <algorithm>
+#include <bit>
+#include <map>
+#include <utility>
+
+#include "gossip/protocol/contacts.hpp"
+
+namespace hearsay::protocol {
+namespace {
+
+constexpr Round kExchange = Round{1} << 31;  // rounds from this one on are exchanges
+
+/// A node sends all its news in one message. Versions with fewer sends left than the fanout go in separate
+/// messages, to some of the same peers. The note on a version counts its sends left. The note on kNoVersion
+/// says whether a round is scheduled.
+class Swim final : public Protocol {
+ public:
+  explicit Swim(const scenario::Gossip& gossip)
+      : rounds_(rounds_of(gossip)),
+        pings_(gossip.is("carrier", "pings")),
+        retransmit_(static_cast<std::uint32_t>(gossip.get<std::uint64_t>("retransmit"))),
+        exchange_(gossip.get<Duration>("exchange")) {
+    repairs = exchange_ != 0;
+  }
+
+  void started(Node& me) override {
+    exchanges(me).begin(me, kNoVersion, kExchange);
+    if (pings_) rounds_.begin(me, kNoVersion);
+  }
+
+  void learned(Node& me, Slot version) override {
+    me.note(version) = retransmit_ * digits_of(me.nodes());  // the digits are log10(nodes + 1), rounded up
+    if (!pings_ && std::exchange(me.note(kNoVersion), 1U) == 0) rounds_.begin(me, version);
+  }
+
+  void timer(Node& me, Slot first, Round round) override {
+    if (round >= kExchange) return exchanges(me).exchange(me, round);
+    std::map<std::uint32_t, Versions> news;  // by the number of nodes to which they go
+    const auto most = static_cast<std::uint32_t>(rounds_.fanout);
+    if (pings_) news[most] = {};
+    me.noted().for_each([&](Slot version) {
+      const std::uint32_t nodes = std::min(me.note(version), most);
+      if (nodes > 0) news[pings_ ? most : nodes].add(version);
+      me.note(version) -= nodes;
+    });
+    me.note(kNoVersion) = news.empty() ? 0 : 1;
+    if (news.empty()) return;
+    for (const auto& [nodes, versions] : news) me.gossip({.tells = versions}, nodes);
+    rounds_.go_on(me, first, round);
+  }
+
+  Payload hear(Node& me, NodeId, const Payload& said) override {
+    if (!pings_ || !said.holds.empty()) return exchanges(me).compare(me, said);
+    return {.tells = me.noted()};
+  }
+
+ private:
+  /// The interval of exchanges is twice as long from 33 nodes on, three times from 65 on, and so on.
+  Contacts exchanges(const Node& me) const {
+    if (exchange_ == 0) return {.interval = kLongest, .aligned = true};
+    return {.interval = exchange_ * (1 + std::bit_width((me.nodes() - 1) / 32)), .aligned = rounds_.aligned};
+  }
+
+  Contacts rounds_;
+  bool pings_;
+  std::uint32_t retransmit_;
+  Duration exchange_;
+};
+
+}  // namespace
+
+Kind swim() {
+  return {.declaration = {.name = "swim",
+                          .summary = "a node sends its updates in one message, each version a limited number "
+                                     "of times, and now and then compares all it holds with another node",
+                          .parameters = {kFanout, kInterval, kRetransmit, kExchangeInterval,
+                                         Parameter::choice(
+                                             "carrier", {"gossip", "pings"},
+                                             "gossip: nodes send only updates; pings: all ping every round, "
+                                             "and answers carry updates, too, beyond the limit"),
+                                         kTiming},
+                          .worlds = "sim, live"},
+          .delivers = true,
+          .source = "A. Das et al., \"SWIM\", DSN 2002, as hashicorp/memberlist does it",
+          .make = make<Swim>};
+}
+
+}  // namespace hearsay::protocol

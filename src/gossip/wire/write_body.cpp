@@ -1,0 +1,93 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <string_view>
+#include <vector>
+
+#include "gossip/wire/body.hpp"
+
+namespace hearsay::wire {
+namespace {
+
+using ContentsOf = std::function<Contents(Slot)>;
+
+/// Returns the versions in ascending order, with consecutive ones joined in one item. If they are `told`, a
+/// version that carries something stays alone.
+std::vector<Contents> rows_of(const Versions& versions, bool told, const ContentsOf& contents_of) {
+  std::vector<Contents> rows;
+  rows.reserve(versions.ranges().size());
+  for (const Versions::Range& range : versions.ranges()) {
+    for (Slot slot = range.begin; slot < range.end; slot += rows.back().in_a_row) {
+      const Contents first = contents_of(slot);
+      rows.push_back(told ? Contents{first.version, first.write, 1}
+                          : Contents{first.version, nullptr, std::min(first.in_a_row, range.end - slot)});
+    }
+  }
+  std::ranges::sort(rows, {}, &Contents::version);
+  std::size_t last = 0;
+  for (std::size_t i = 1; i < rows.size(); ++i) {
+    const bool follows = rows[i].version - rows[last].in_a_row == rows[last].version;
+    if (follows && rows[last].write == nullptr && rows[i].write == nullptr)
+      rows[last].in_a_row += rows[i].in_a_row;
+    else
+      rows[++last] = rows[i];
+  }
+  if (!rows.empty()) rows.resize(last + 1);
+  return rows;
+}
+
+std::string object_of(const Contents& told) {
+  std::string entries;
+  for (const auto& [key, value] : told.write->entries)
+    entries += fmt::format("{}{}:{}", entries.empty() ? "" : ",", nlohmann::json(key).dump(),
+                           value ? nlohmann::json(*value).dump() : "null");
+  const Stamp& stamp = told.write->stamp;
+  return fmt::format(R"({{"version":{},"time":{},"count":{},"entries":{{{}}}}})", told.version, stamp.time,
+                     stamp.count, entries);
+}
+
+/// Writes three versions in a row, or more, as a range.
+void write(std::string& body, std::string_view key, const std::vector<Contents>& rows) {
+  if (rows.empty()) return;
+  body += body.size() > 1 ? ",\"" : "\"";
+  body += key;
+  body += "\":[";
+  for (const Contents& row : rows) {
+    const Version last = row.version + (row.in_a_row - 1);
+    if (row.write != nullptr)
+      body += object_of(row);
+    else if (row.in_a_row == 1)
+      body += std::to_string(row.version);
+    else if (row.in_a_row == 2)
+      body += std::to_string(row.version) + ',' + std::to_string(last);
+    else
+      body += '[' + std::to_string(row.version) + ',' + std::to_string(last) + ']';
+    body += ',';
+  }
+  body.back() = ']';
+}
+
+}  // namespace
+
+std::string body_of(const protocol::Payload& payload, const ContentsOf& contents_of) {
+  const std::vector<Contents> told = rows_of(payload.tells, true, contents_of);
+  const bool tells_one = told.size() == 1 && told.front().in_a_row == 1 && told.front().write == nullptr;
+  if (tells_one && payload.holds.empty() && payload.wants.empty())
+    return std::to_string(told.front().version);
+  std::string body = "{";
+  write(body, "tells", told);
+  write(body, "holds", rows_of(payload.holds, false, contents_of));
+  write(body, "wants", rows_of(payload.wants, false, contents_of));
+  return body + "}";
+}
+
+std::string already_saw(NodeId node, std::uint16_t port, Version version) {
+  return fmt::format("Server {} (port {}) already saw {}", node, port, version);
+}
+
+void corrupt(std::string& body) {
+  for (char& byte : body) byte = static_cast<char>(byte ^ 0x40);
+}
+
+}  // namespace hearsay::wire

@@ -1,0 +1,53 @@
+#pragma once
+
+// These phases follow the last read. They test whether the cluster comes to rest, and whether new writes
+// arrive. Where a check is in doubt, they compare the cluster with one without faults.
+
+#include <optional>
+
+#include "checks/flood.hpp"
+#include "harness/second_runs.hpp"
+#include "harness/stepper.hpp"
+
+namespace hearsay::harness {
+
+class AfterTheRead : protected Stepper {
+ protected:
+  AfterTheRead(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript,
+               RunOnce run_control)
+      : Stepper(scenario, observer, transcript), second_runs_(scenario, std::move(run_control)) {
+    if (may_flood()) world_.history().tell(flood_meter_);
+  }
+
+  void rest();
+  void write_again();
+
+  /// Adds a failure if a flood has spent the budget of the run.
+  void look_for_flood();
+
+  /// A run without faults uses only these two parts of `write_again`.
+  void write_once();
+  void await_arrivals(Duration wait, std::uint32_t least_writes, bool needs_all);
+
+  const scenario::Haste& haste_ = scenario_.programs.haste;
+  SecondRuns second_runs_;
+  bool has_ended_early_ = false;
+
+ private:
+  bool may_flood() const;
+  NodeId nodes_up();
+  bool has_new_failure();
+  bool needs_last_writes();
+  bool has_sampled_delivery();
+  Duration patience_with(const metrics::Flaw& flaw);
+  std::optional<Duration> lesson_on(const metrics::Flaw& flaw);
+  void await_writers();
+  void repeat_workload();
+  void compare_delay(Duration wait);
+  void measure_calm_writes(Duration wait);
+
+  std::optional<history::CalmWrites> calm_writes_;
+  checks::FloodMeter flood_meter_{world_.history()};
+};
+
+}  // namespace hearsay::harness

@@ -1,0 +1,129 @@
+#include "harness/checker.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <string>
+
+#include "base/errors.hpp"
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "checks/flaws.hpp"
+#include "checks/signature.hpp"
+#include "host/command.hpp"
+#include "host/descriptor.hpp"
+#include "host/errors.hpp"
+#include "host/folder.hpp"
+#include "host/guard.hpp"
+#include "host/last_words.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/placeholders.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+constexpr std::chrono::seconds kTimeOfChecker{60};
+constexpr std::uintmax_t kMostOfChecker = std::uintmax_t{16} << 20;  // bytes of output
+
+[[noreturn]] void refuse_checker(const std::string& why) {
+  throw CannotRun(fmt::format(
+      "\"check\" in [nodes] {}. It must exit with 0 for a right history, and with 1 for a wrong one", why));
+}
+
+std::string all_of_file(const std::string& path) {
+  std::ostringstream text;
+  text << std::ifstream(path, std::ios::binary).rdbuf();
+  return std::string(trimmed(text.view()));
+}
+
+/// Python, Node, Java and Ruby also exit with 1 after an error of their own.
+bool has_stack_trace(const std::string& errors) {
+  static const scenario::Pattern trace(
+      R"((?m)^Traceback \(|^  File ".*", line \d|^Exception in thread|^\s+at \S.*[:(]|^\S+:\d+:in )");
+  return trace.is_in(errors);
+}
+
+/// Returns its status. Nothing that it started is left.
+int wait_for_checker(pid_t process, const std::array<std::string, 2>& outputs,
+                     const std::function<bool()>& is_abandoned) {
+  const auto end = std::chrono::steady_clock::now() + kTimeOfChecker;
+  const auto is_too_long = [](const std::string& path) {
+    std::error_code error;
+    return std::filesystem::file_size(path, error) > kMostOfChecker && !error;
+  };
+  siginfo_t ended = {};
+  bool floods = false;
+  while (waitid(P_PID, static_cast<id_t>(process), &ended, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+         ended.si_pid == 0 && !floods && !is_abandoned() && std::chrono::steady_clock::now() < end) {
+    usleep(1'000);
+    floods = std::ranges::any_of(outputs, is_too_long);
+  }
+  kill(-process, SIGKILL);
+  int status = 0;
+  waitpid(process, &status, 0);
+  if (is_abandoned()) throw host::Abandoned();
+  if (std::ranges::any_of(outputs, is_too_long)) refuse_checker("writes more than 16 MiB");
+  if (ended.si_pid == 0) refuse_checker(fmt::format("does not end within {} s", kTimeOfChecker.count()));
+  return status;
+}
+
+}  // namespace
+
+std::optional<metrics::Finding> ask_checker(const scenario::Programs& programs,
+                                            const history::JsonLines& history,
+                                            const std::function<bool()>& is_abandoned) {
+  constexpr std::size_t kMostOfReason = 1'000;
+  if (!history.is_whole())
+    throw CannotRun(fmt::format(
+        "\"check\" in [nodes] cannot check a history of more than {} MiB; make fewer writes, or log less",
+        history::JsonLines::kMostBytes >> 20));
+  const host::Folder folder;
+  const std::string input = folder.path() + "/history.jsonl";
+  const std::array outputs = {folder.path() + "/output", folder.path() + "/errors"};
+  if (!(std::ofstream(input, std::ios::binary) << history.text() << std::flush))
+    throw CannotRun(fmt::format("{}: the history for \"check\" cannot be written", input));
+  const auto create = [](const std::string& path) {
+    return host::Descriptor(open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+  };
+  const std::array files = {host::Descriptor(open(input.c_str(), O_RDONLY | O_CLOEXEC)), create(outputs[0]),
+                            create(outputs[1])};
+  const host::Command command = {
+      scenario::filled_command(programs.checks.get<std::string>("check"), {programs.values}),
+      programs.folder.find("{dir}") == std::string::npos
+          ? scenario::filled(programs.folder, {programs.values})
+          : ""};
+  const int status =
+      wait_for_checker(host::start(host::launches_of(command, folder.path()),
+                                   {files[0].number(), files[1].number(), files[2].number()}, nullptr),
+                       outputs, is_abandoned);
+  if (status == 0) return {};
+  const std::string errors = all_of_file(outputs[1]);
+  if (!WIFEXITED(status) || WEXITSTATUS(status) != 1 || has_stack_trace(errors)) {
+    std::istringstream lines(errors);
+    const std::string words = host::last_words_in(lines);
+    refuse_checker(fmt::format("broke: it {} {}{}",
+                               WIFEXITED(status) ? "exited with status" : "was ended by signal",
+                               WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status),
+                               words.empty() ? "" : ", and said " + shown(words)));
+  }
+  std::string reason = all_of_file(outputs[0]);
+  if (reason.empty()) reason = errors;
+  std::ranges::replace(reason, '\n', ' ');
+  return metrics::Finding{
+      .text = "\"check\" rejects the history" +
+              (reason.empty() ? ", and gives no reason" : ": " + shown(reason, kMostOfReason)),
+      .flaw = checks::kObjected,
+      .figure = std::string(checks::kObjections),
+      .mark = checks::masked(reason)};
+}
+
+}  // namespace hearsay::harness

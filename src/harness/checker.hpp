@@ -1,0 +1,20 @@
+#pragma once
+
+// A checker of the user's own.
+
+#include <functional>
+#include <optional>
+
+#include "history/json_lines.hpp"
+#include "metrics/outcome.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::harness {
+
+/// Runs the command `check` of [nodes] on a history, in real time. Returns its objection, if it has one.
+/// Throws CannotRun if it hangs or breaks, and host::Abandoned once `is_abandoned` returns true.
+std::optional<metrics::Finding> ask_checker(const scenario::Programs& programs,
+                                            const history::JsonLines& history,
+                                            const std::function<bool()>& is_abandoned);
+
+}  // namespace hearsay::harness

@@ -1,0 +1,386 @@
+#include "harness/cluster.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <iterator>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "checks/printed.hpp"
+#include "harness/coverage.hpp"
+#include "host/own_files.hpp"
+#include "host/virtual_clock.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+host::net::Directory directory_of(const scenario::Programs& programs, NodeId machines) {
+  std::vector<std::string> hosts(machines);
+  for (NodeId node = 0; node < machines; ++node) hosts[node] = scenario::hostname_of(programs, node);
+  host::net::Directory directory(std::move(hosts), programs.subnet);
+  for (NodeId node = 0; node < machines; ++node)
+    if (!scenario::has_containers(programs))
+      directory.add(scenario::name_of_node(node), {{node}});
+    else if (const auto& container = scenario::server_of(programs, node).container;
+             container && container->address)
+      directory.fix_address(node, *container->address);
+  for (const auto& [name, nodes] : programs.names) {
+    host::net::Directory::Entry entry = {.machines = {}, .needs_program = true};
+    for (NodeId node = 0; node < machines; ++node)
+      if (scenario::selects(nodes, node)) entry.machines.push_back(node);
+    directory.add(name, std::move(entry));
+  }
+  return directory;
+}
+
+const std::vector<std::string>& variables_of(const scenario::Programs& programs, NodeId node) {
+  const scenario::Group* const group = scenario::group_of(programs, node);
+  return group != nullptr ? group->environment : programs.environment;
+}
+
+/// Nodes find the folder of the run also below a private path. There its name begins with a dot, so that
+/// `rm -rf /tmp/*` leaves it.
+bool is_temporary_folder_private(const scenario::Programs& programs, NodeId nodes) {
+  if (scenario::has_containers(programs)) return true;
+  const std::filesystem::path folder = host::temporary_folder();
+  for (NodeId node = 0; programs.server && node < nodes; ++node)
+    if (host::NodeFolder(folder / "run/node", scenario::server_of(programs, node).private_paths)
+            .private_above(folder))
+      return true;
+  return false;
+}
+
+/// A node may have left a link there. A device or a pipe stays, since it is no file that we could damage.
+void remove_old_log(const std::string& log) {
+  std::error_code error;
+  if (!std::filesystem::is_character_file(log, error) && !std::filesystem::is_fifo(log, error))
+    std::filesystem::remove(log, error);
+}
+
+constexpr Tick kUsualDate = (host::kDateOfBoot + host::kUpAtZero) / 1'000;
+
+}  // namespace
+
+Cluster::Cluster(scenario::Programs programs, NodeId nodes, Options options)
+    : programs_(std::move(programs)),
+      nodes_(nodes),
+      options_(std::move(options)),
+      folder_(options_.identity.empty() ? host::Folder()
+                                        : host::Folder(options_.identity, options_.is_abandoned,
+                                                       is_temporary_folder_private(programs_, nodes))),
+      faults_(nodes),
+      directory_(directory_of(programs_, options_.shares_machine ? 1 : nodes)) {
+  const bool keeps_logs = !programs_.logs.empty();
+  std::error_code error;
+  if (keeps_logs) std::filesystem::create_directories(programs_.logs, error);
+  std::string logs = keeps_logs ? std::filesystem::canonical(programs_.logs, error).string() : folder_.path();
+  if (error) logs = programs_.logs;  // opening a log then says what is wrong
+  for (std::size_t machine = 0; machine < directory_.size(); ++machine) {
+    const auto node = static_cast<NodeId>(machine);
+    const std::string name = scenario::name_of_node(node);
+    const std::string log = fmt::format("{}/{}.log", logs, name);
+    if (keeps_logs) remove_old_log(log);
+    all_.push_back(
+        {.stack = options_.has_network
+                      ? std::make_unique<host::net::Stack>(machine, directory_, options_.shares_machine)
+                      : nullptr,
+         .log = std::make_unique<Log>(options_.has_network ? Log::Files{.timed = keeps_logs ? log : ""}
+                                                           : Log::Files{.source = log}),
+         .folder = fmt::format("{}/{}", folder_.path(), name),
+         .command = programs_.command,
+         .clock_step = date() - kUsualDate});
+    if (options_.has_network) all_.back().stack->name_server = &name_server_;
+    if (programs_.server && server(node).container)
+      all_.back().container.emplace(server(node), directory_.name(node));
+    else if (programs_.server && !server(node).private_paths.empty())
+      prepare_folder(node);  // fails before any start
+    if (!is_one_host()) continue;
+    all_.back().stack->share(host_);
+    for (const auto protocol : {host::net::Protocol::tcp, host::net::Protocol::udp})
+      host_.owners[{protocol, scenario::port_of_node(server(node), node)}] = machine;
+  }
+}
+
+Tick Cluster::date() const { return programs_.date ? *programs_.date * kSecond : kUsualDate; }
+
+std::optional<NodeId> Cluster::node_at(std::uint16_t port) const {
+  for (const auto protocol : {host::net::Protocol::tcp, host::net::Protocol::udp})
+    if (const auto owner = host_.owners.find({protocol, port}); owner != host_.owners.end())
+      return static_cast<NodeId>(owner->second);
+  return {};
+}
+
+std::vector<host::net::Stack*> Cluster::stacks() const {
+  std::vector<host::net::Stack*> stacks;
+  for (const Machine& machine : all_)
+    if (machine.stack) stacks.push_back(machine.stack.get());
+  return stacks;
+}
+
+std::vector<host::Node*> Cluster::programs() const {
+  std::vector<host::Node*> programs;
+  programs.reserve(all_.size());
+  for (const Machine& machine : all_) programs.push_back(machine.runs ? machine.program.get() : nullptr);
+  return programs;
+}
+
+scenario::Filling Cluster::filling(NodeId node, const Details& details) const {
+  const auto identity = [this](NodeId each) {
+    return identities_.is_awaited(each) ? "" : identities_.last_of(each);
+  };
+  return {.values = scenario::values_of(programs_, node),
+          .server = programs_.server ? &server(node) : nullptr,
+          .nodes = nodes_,
+          .node = node,
+          .dir = [this](NodeId each) { return of(each).folder; },
+          .version = details.version,
+          .address =
+              [this](NodeId each) {
+                return (options_.shares_machine || is_one_host() ? host::net::Address::localhost()
+                                                                 : directory_.address(each))
+                    .ip_text();
+              },
+          .has_joined =
+              [this, node](NodeId each) { return each == node || has_joined(each) || of(each).is_listed; },
+          .first = details.first.value_or(first()),
+          .target = details.target,
+          .key = details.key,
+          .programs = &programs_,
+          .is_founder = node == first() && of(node).lives <= 1,
+          .identity = scenario::has_identities(programs_) ? std::function(identity) : nullptr};
+}
+
+std::optional<NodeId> Cluster::awaited_identity(NodeId node) const {
+  if (!scenario::has_identities(programs_)) return {};
+  scenario::Filling with = filling(node, {});
+  with.is_founder &= of(node).lives == 0;
+  const scenario::Group* const group = scenario::group_of(programs_, node);
+  std::string texts = group != nullptr ? group->folder : programs_.folder;
+  for (const std::string& variable : variables_of(programs_, node)) texts += '\n' + variable;
+  for (const auto& [name, text] : server(node).files) texts += '\n' + text;
+  const std::optional<NodeId> of_command = scenario::unknown_identity_in(of(node).command, with, true);
+  return of_command ? of_command : scenario::unknown_identity_in(texts, with, false);
+}
+
+void Cluster::set_late(NodeId node, bool is_listed) {
+  of(node).is_late = true;
+  of(node).is_listed = is_listed;
+}
+
+/// Among containers, the first one may be a job or a helper, which no node could join.
+NodeId Cluster::first() const {
+  for (NodeId node = 0; scenario::has_containers(programs_) && node < nodes_; ++node)
+    if (!of(node).is_late && server(node).is_member) return node;
+  return static_cast<NodeId>(std::ranges::find(all_, false, &Machine::is_late) - all_.begin());
+}
+
+// ---- Programs start and end.
+
+/// The random numbers of a program are part of what a seed means: baselines pair their runs by it.
+host::Setup Cluster::setup_of(NodeId node, std::string_view line, const Details& details, bool is_client) {
+  constexpr std::uint32_t kOneIn = 4;  // of so many nodes, one has its writes trapped. The seed chooses which
+  const Machine& machine = of(node);
+  const scenario::Filling with = filling(node, details);
+  const scenario::Group* const group = scenario::group_of(programs_, node);
+  host::Setup setup = {
+      .command = {scenario::filled_command(line, with),
+                  scenario::filled(group != nullptr ? group->folder : programs_.folder, with),
+                  options_.environment, !is_client},
+      .folder = machine.folder,
+      .log = machine.log->source(),
+      .is_abandoned = options_.is_abandoned,
+      .traps_writes = options_.traps_all_writes,
+      .network = machine.stack.get(),
+      .is_client = is_client,
+      .has_debugger = !is_client && programs_.stop.has_value(),
+      .traps_files = options_.traps_files || options_.may_lose_power,
+      .disk = machine.disk.get(),
+      .clock_step = machine.clock_step,
+      .hangs_after = programs_.bound_of_hang(node),
+      .private_paths = machine.private_paths,
+      .absent = programs_.absent,
+      .stalls = is_client ? std::vector<Stall>() : machine.stalls,
+      .begins_trace = options_.has_network && !is_client ? checks::begins_trace : nullptr,
+      .calls = &calls_};
+  if (machine.container) {
+    setup.command.container = machine.container->settings();
+    setup.command.environment.insert(setup.command.environment.end(),
+                                     setup.command.container->environment.begin(),
+                                     setup.command.container->environment.end());
+    if (!is_client) setup.command.words = machine.container->words_for(setup.command.line);
+    if (is_client)
+      setup.process_of_server = [&machine](pid_t shown) { return machine.program->process_to_signal(shown); };
+  }
+  if (!programs_.coverage.empty())
+    std::ranges::copy(variables_for_coverage(folder_.path(), node, machine.started),
+                      std::back_inserter(setup.command.environment));
+  for (const std::string& variable : variables_of(programs_, node))
+    setup.command.environment.push_back(scenario::filled(variable, with));
+  if (!options_.randomness) return setup;
+  const Key own = options_.randomness->with(first_of(node));
+  setup.randomness = options_.has_network ? own.with(machine.started) : own;
+  if (options_.has_network) return setup;
+  setup.life = machine.started;
+  setup.traps_writes |= options_.randomness->block(node, 0, 0, 0)[0] % kOneIn == 0;
+  return setup;
+}
+
+/// No two servers start at the same moment, as on real machines. Many draw their identity from the clock.
+Tick Cluster::moment_of_start(Tick wanted) const {
+  constexpr Duration kApart = 100;
+  while (options_.has_network && std::ranges::count(all_, wanted, &Machine::starts) > 0) wanted += kApart;
+  return wanted;
+}
+
+/// A program may have changed one of its files, so each is written only if it is missing or has a new text.
+/// A loss of power may have replaced folders, so each start has its own mounts.
+void Cluster::prepare_folder(NodeId node) {
+  static const scenario::Server kNone;
+  Machine& machine = of(node);
+  const scenario::Server& own = programs_.server ? server(node) : kNone;
+  if (machine.disk) machine.disk->pass_time(now());
+  const host::NodeFolder folder = machine.container ? machine.container->prepare(machine.folder)
+                                                    : host::NodeFolder(machine.folder, own.private_paths);
+  std::vector<std::filesystem::path> made = folder.make();
+  for (const auto& [name, pattern] : own.files) {
+    const std::string text = scenario::filled(pattern, filling(node, {}));
+    if (std::exchange(machine.files[name], text) != text || !folder.has(name))
+      std::ranges::copy(folder.write(name, text), std::back_inserter(made));
+  }
+  if (options_.may_lose_power && is_virtual() && !machine.disk)
+    machine.disk = std::make_unique<host::Disk>(folder, now());
+  for (const std::filesystem::path& path : made)
+    if (machine.disk) machine.disk->sync(path);
+  if (machine.container)
+    machine.private_paths = machine.container->root_for(folder, machine.lives);
+  else if (!own.private_paths.empty())
+    machine.private_paths = std::make_shared<host::PrivatePaths>(folder);
+}
+
+void Cluster::start(NodeId node, Duration after) {
+  if (runs(node)) return;
+  Machine& machine = of(node);
+  ++machine.lives;
+  prepare_folder(node);
+  if (machine.stack) machine.stack->set_power(true);
+  machine.assertions.remove();
+  machine.program = std::make_unique<host::Node>(setup_of(node, machine.command, {}, false));
+  machine.runs = true;
+  if (programs_.server && server(node).identity) identities_.await(node);
+  ++machine.started;
+  if (is_virtual()) {
+    machine.starts = moment_of_start(now() + after);
+    return;
+  }
+  machine.program->start();
+  if (faults_.is_paused(node)) machine.program->pause();
+}
+
+metrics::Journal::Start Cluster::start_of(NodeId node) const {
+  scenario::Filling with = filling(node, {});
+  with.dir = scenario::name_of_node;
+  metrics::Journal::Start start = {node};
+  for (const std::string& variable : variables_of(programs_, node))
+    start.command += shell_word(scenario::filled(variable, with)) + ' ';
+  start.command = (start.command.empty() ? "" : "env " + start.command) +
+                  scenario::filled_command(of(node).command, with);
+  if (const std::optional<Container>& container = of(node).container) {
+    start.command = "docker run --hostname " + directory_.name(node);
+    const scenario::Container& written = server(node).container.value();
+    for (const std::string& variable : written.environment) start.command += " --env " + shell_word(variable);
+    start.command += " --entrypoint '' " + shell_word(images::image_named(written.image).name);
+    for (const std::string& word : container->words_for(scenario::filled_command(of(node).command, with)))
+      start.command += ' ' + shell_word(word);
+  }
+  if (programs_.server)
+    for (const auto& [name, text] : server(node).files) start.files[name] = scenario::filled(text, with);
+  return start;
+}
+
+void Cluster::kill(NodeId node, bool wipe) {
+  Machine& machine = of(node);
+  if (machine.program) machine.program->kill();
+  machine.runs = false;
+  machine.starts = kNever;
+  identities_.give_up(node);
+  directory_.set_running(first_of(node), false);
+  if (!wipe) return;
+  const host::Writable of_run(folder_.path());
+  host::remove_tree(machine.folder);
+  if (machine.container) host::remove_tree(host::layer_of(machine.folder));
+  machine.disk.reset();
+}
+
+void Cluster::collect_coverage() {
+  if (programs_.coverage.empty()) return;
+  stop(programs_.stop_within);
+  collect_counters(folder_.path(), programs_.coverage);
+}
+
+std::string Cluster::power_off(NodeId node, bool syncs_first) {
+  Machine& machine = of(node);
+  if (machine.stack) machine.stack->set_power(false);
+  kill(node, false);
+  if (machine.stack) machine.stack->forget_connections();
+  if (!machine.disk || syncs_first) return "";
+  machine.disk->pass_time(now());
+  return machine.disk->lose_power();
+}
+
+std::string Cluster::doubt_of_disk(NodeId node) const {
+  return of(node).disk  ? of(node).disk->doubt()
+         : is_virtual() ? ""
+                        : "it runs in real time, where Hearsay sees no syncs";
+}
+
+void Cluster::move(NodeId node) {
+  stack(node).forget_connections();
+  directory_.move(node);
+}
+
+/// Clocks stay between 1970 and the years that their nanoseconds can count.
+void Cluster::step_clock(NodeId node, Duration step) {
+  constexpr Duration kYears = kHour * 24 * 365 * 50;
+  Machine& machine = of(node);
+  step = std::clamp(machine.clock_step + step, -kYears, 3 * kYears) - machine.clock_step;
+  machine.clock_step += step;
+  if (machine.runs) machine.program->step_clock(step);
+}
+
+void Cluster::stall(NodeId node, const Stall& stall, bool begins) {
+  Machine& machine = of(node);
+  if (begins)
+    machine.stalls.push_back(stall);
+  else
+    machine.stalls.erase(std::ranges::find(machine.stalls, stall));
+  if (machine.runs) machine.program->set_stalls(machine.stalls);
+}
+
+std::unique_ptr<host::Node> Cluster::command(NodeId node, std::string_view line, const Details& details) {
+  auto program = std::make_unique<host::Node>(setup_of(node, line, details, true));
+  ++of(node).started;
+  program->standard().close();
+  program->start(clock_of(node));
+  return program;
+}
+
+void Cluster::pause(NodeId node) {
+  if (!faults_.is_paused(node) && !is_virtual()) program(node).pause();
+  faults_.pause(node);
+}
+
+void Cluster::resume(NodeId node) {
+  faults_.resume(node);
+  if (!faults_.is_paused(node) && !is_virtual()) program(node).resume();
+}
+
+void Cluster::send(NodeId node, std::string_view line, bool is_read) {
+  Machine& machine = of(node);
+  ++machine.lines;
+  machine.reads += is_read ? 1 : 0;
+  if (machine.runs) machine.program->standard().give(std::string(line) + '\n');
+}
+
+}  // namespace hearsay::harness

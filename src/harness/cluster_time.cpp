@@ -1,0 +1,279 @@
+// How the time of a cluster passes, and how its programs work.
+
+#include <fmt/format.h>
+#include <poll.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "checks/same_failure.hpp"
+#include "harness/cluster.hpp"
+#include "host/disk.hpp"
+#include "host/errors.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+/// Removes the colours of a line, and the carriage return at its end.
+void make_plain(std::string& line) {
+  if (line.ends_with('\r')) line.pop_back();
+  if (line.find('\x1b') != std::string::npos) line = without_colours(line);
+}
+
+}  // namespace
+
+// ---- Time passes.
+
+Tick Cluster::now() const {
+  if (is_virtual()) return virtual_now_;
+  return std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::steady_clock::now() - made_)
+      .count();
+}
+
+void Cluster::begin() {
+  began_ = now();
+  for (const Machine& machine : all_) machine.log->begin(began_);
+}
+
+Tick Cluster::clock_of(NodeId node) const { return std::llround(faults_.local_time(first_of(node), now())); }
+
+Tick Cluster::next(NodeId node, const host::Node& program) const {
+  const Tick by_its_clock = program.next();
+  return by_its_clock == kNever ? kNever : faults_.when(first_of(node), static_cast<double>(by_its_clock));
+}
+
+Tick Cluster::next(NodeId node) const {
+  const Machine& machine = all_[node];
+  if (!machine.runs || (!faults_.all_attend() && faults_.is_paused(node))) return kNever;
+  return machine.starts != kNever ? machine.starts : next(node, *machine.program);
+}
+
+/// Without latency, programs that keep answering each other, or asking a service, would stop the clock.
+void Cluster::wait(Tick until) {
+  if (!is_virtual()) return wait_for_files(std::clamp<Duration>(until - now(), 0, 100 * kMillisecond));
+  constexpr int kMostAtOnce = 1'000;
+  constexpr Duration kToAnswer = 50;
+  for (NodeId node = 0; node < all_.size(); ++node) until = std::min(until, next(node));
+  at_once_ = until > virtual_now_ ? 0 : at_once_ + 1;
+  virtual_now_ = std::max(until, virtual_now_ + (at_once_ > kMostAtOnce ? kToAnswer : 0));
+}
+
+/// Waits for programs that wrote something, or whose input has room again.
+void Cluster::wait_for_files(Duration most) const {
+  std::vector<pollfd> files;
+  for (const Machine& machine : all_) {
+    if (!machine.runs) continue;
+    files.push_back({machine.program->standard().output(), POLLIN, 0});
+    files.push_back({machine.program->standard().input(), POLLOUT, 0});
+  }
+  const timespec time = {most / kSecond, static_cast<long>(most % kSecond * 1000)};
+  ppoll(files.data(), files.size(), &time, nullptr);
+}
+
+// ---- Programs work.
+
+/// A program sees only its own clock. If that is skewed, rounding must not wake it just before it is due.
+void Cluster::let_work(NodeId node, host::Node& program) const {
+  if (const auto& disk = of(node).disk) disk->pass_time(now());
+  program.run(is_virtual() ? std::max(clock_of(node), program.next()) : clock_of(node));
+}
+
+/// Returns what a program did that hangs; else nothing. The tracer begins early, since the handler of a fault
+/// may sleep before the program ends, and a loop may let time crawl.
+std::string Cluster::let_work(NodeId node) try {
+  constexpr Duration kEarly = 2 * kSecond;
+  for (const scenario::Programs::Traced& traced : programs_.traced)
+    if (traced.node == node && (traced.at == 0 || (began_ > 0 && run_time() + kEarly >= traced.at)))
+      program(node).trace();
+
+  if (std::exchange(all_[node].starts, kNever) != kNever) {
+    directory_.set_running(node, true);
+    if (const auto& disk = of(node).disk) disk->pass_time(now());
+    program(node).start(clock_of(node));
+  } else {
+    let_work(node, program(node));
+  }
+  return "";
+} catch (const host::OutOfMemory& why) {
+  throw CannotRun(fmt::format("node {} {}", node, why.what()));
+} catch (const host::NotVirtual& why) {
+  // Real time may help a program that starts slowly, or a thread that waits for another one in a loop.
+  if (const auto* hang = dynamic_cast<const host::NeverPauses*>(&why);
+      hang != nullptr && (options_.may_hang || (began_ > 0 && program(node).usage().threads == 1)))
+    return hang->deed();
+  throw host::NotVirtual(fmt::format("node {} cannot have virtual time, since {}", node, why.what()));
+}
+
+void Cluster::tell_log(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const {
+  if (line.ends_with('\r')) line.remove_suffix(1);
+  std::string plain;
+  if (line.find('\x1b') != std::string_view::npos) {
+    plain = without_colours(line);
+    if (!colours_.needs(line, plain)) line = plain;
+  }
+  log(node).add(now(), line);
+  listener.logged(node, line, is_about_reads);
+}
+
+void Cluster::tell_assertions(NodeId node, bool is_over, Listener& listener) {
+  const std::string limit =
+      all_[node].assertions.follow(is_over, [&](std::string_view line) { listener.asserted(node, line); });
+  if (!limit.empty()) listener.asserted_too_much(node, limit);
+}
+
+std::uint64_t Cluster::run(NodeId node, Listener& listener) {
+  constexpr std::size_t kBytesOfStep = 1'000;
+  Machine& machine = all_[node];
+  host::Node& program = *machine.program;
+  const std::string hang = let_work(node);
+  if (!hang.empty()) program.standard().drop_middle();  // a loop may have logged millions of lines
+  std::optional<std::string> line = program.standard().take_line();
+  std::uint64_t steps = is_virtual() || line ? 1 : 0;
+  const auto tell = [&, is_about_reads = machine.lines > 0 && machine.reads == machine.lines](
+                        std::string_view text) { tell_log(node, text, is_about_reads, listener); };
+  if (steps > 0) {
+    machine.log->follow(false, tell);
+    if (machine.assertions.was_seen() || program.may_have_new_files()) tell_assertions(node, false, listener);
+    machine.reads = 0;
+    if (std::exchange(machine.lines, 0) == 0) listener.woke(node);
+  }
+  for (; line; line = program.standard().take_line()) {
+    steps += 1 + line->size() / kBytesOfStep;
+    if (machine.assertions.has_signature(*line)) continue;
+    options_.has_network ? tell(*line) : listener.wrote(node, *std::move(line));
+  }
+  if (!machine.runs) return steps;  // the listener has killed it
+  for (host::TraceLine& each : program.take_trace_lines()) {
+    make_plain(each.text);
+    listener.printed(node, each);
+  }
+  tell_end(node, hang, tell, listener);
+  return steps;
+}
+
+/// Tells the listener if the program has ended, or if one of its processes has crashed. `tell` takes the last
+/// lines of its log.
+void Cluster::tell_end(NodeId node, const std::string& hang,
+                       const std::function<void(std::string_view)>& tell, Listener& listener) {
+  Machine& machine = all_[node];
+  host::Node& program = *machine.program;
+  const std::string rest(options_.has_network && program.standard().has_ended() ? program.standard().untaken()
+                                                                                : "");
+  std::vector<Ending> ends = program.take_ends();
+  const auto find_crash = [&](bool is_inside) {
+    for (Ending& end : ends) {
+      if (end.output)
+        for (std::vector<std::string>& lines : end.output->threads) std::ranges::for_each(lines, make_plain);
+      end.is_panic = listener.is_panic(node, end, is_inside);
+    }
+    return std::ranges::find_if(ends, &Ending::is_crash);
+  };
+  std::optional<Ending> ending = hang.empty() ? program.ending() : Ending{Ending::By::hang, hang};
+  if (!ending) {
+    if (const auto crash = find_crash(true); crash != ends.end()) {
+      crash->stack = program.take_stack(false);
+      listener.crashed_inside(node, *crash);
+    }
+    return;
+  }
+  const std::vector<Frame> stack = program.take_stack(!hang.empty());
+  if (!rest.empty()) tell(rest);
+  kill(node, false);
+  machine.log->follow(true, tell);
+  tell_assertions(node, true, listener);
+  if (const auto crash = find_crash(false); crash != ends.end() && !ending->is_crash()) {
+    if (ending->by == Ending::By::status) crash->status_of_script = ending->code;
+    ending = *crash;  // a script only passes on a status
+  } else {
+    for (const Ending& end : ends) {
+      if (end.words == ending->words) ending->output = end.output;
+      ending->is_deliberate |= end.is_deliberate;
+    }
+    ending->is_panic = listener.is_panic(node, *ending, false);
+  }
+  ending->stack = stack;
+  machine.log->remark(now(), fmt::format("(the server {})", ending->words));
+  listener.ended(node, *ending);
+}
+
+std::uint64_t Cluster::run(Listener& listener) {
+  std::uint64_t steps = 0;
+  for (NodeId node = 0; node < all_.size(); ++node)
+    if (is_virtual() ? next(node) <= virtual_now_ : runs(node)) steps += run(node, listener);
+  return steps;
+}
+
+Stacks Cluster::dump_stacks(NodeId node) try {
+  Stacks stacks = program(node).dump_stacks(clock_of(node));
+  log(node).remark(now(), "(the server has fallen silent, so Hearsay takes its stacks)");
+  for (const std::string& line : stacks.lines) log(node).remark(now(), line);
+  return stacks;
+} catch (const std::runtime_error&) {  // host::NotVirtual or host::Abandoned
+  return {};
+}
+
+void Cluster::flush_logs(Listener& listener) {
+  for (NodeId node = 0; node < all_.size(); ++node) {
+    log(node).follow(true, [&](std::string_view line) { tell_log(node, line, false, listener); });
+    tell_assertions(node, true, listener);
+  }
+}
+
+void Cluster::check_room() const {
+  if (const std::string why = host::why_no_room(folder_.path()); !why.empty())
+    throw CannotRun(fmt::format(
+        "the temporary folder {} has no room for the files of nodes: {}; TMPDIR names another one",
+        std::filesystem::path(folder_.path()).parent_path().string(), why));
+}
+
+void Cluster::check_logs() const {
+  if (programs_.logs.empty()) return;
+  std::string why = host::why_no_room(programs_.logs);
+  for (const Machine& machine : all_)
+    if (!machine.log->flush() && why.empty()) why = "a write failed";
+  if (!why.empty())
+    throw CannotRun(fmt::format("{}: the logs cannot be written: {}; change \"logs\" in [nodes]",
+                                printable(programs_.logs), why));
+}
+
+Duration Cluster::work() const {
+  Duration sum = 0;
+  for (const Machine& machine : all_) sum += machine.program ? machine.program->work() : 0;
+  return sum;
+}
+
+void Cluster::stop(Duration within) {
+  Listener nobody;
+  stop(within, nobody);
+}
+
+/// What the programs do now changes no result. So one that never pauses is killed.
+void Cluster::stop(Duration within, Listener& listener) try {
+  for (NodeId node = 0; within > 0 && node < all_.size(); ++node) {
+    if (all_[node].starts != kNever) kill(node, false);
+    if (runs(node)) options_.has_network ? program(node).terminate() : program(node).standard().close();
+  }
+  for (const Tick end = now() + within; now() < end && std::ranges::any_of(all_, &Machine::runs);) {
+    wait(end);
+    for (host::net::Stack* stack : stacks()) {
+      stack->run(now());
+      stack->take_packets();
+    }
+    run(listener);
+  }
+} catch (const std::runtime_error&) {  // host::NotVirtual or host::Abandoned
+  for (NodeId node = 0; node < all_.size(); ++node) kill(node, false);
+}
+
+}  // namespace hearsay::harness

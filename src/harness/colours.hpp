@@ -1,0 +1,30 @@
+#pragma once
+
+// Many programs colour their log, even in a file. Users do not see the codes, and write patterns without
+// them.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "scenario/pattern.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::harness {
+
+/// The line without the codes that set a terminal's colour or style.
+std::string without_colours(std::string_view line);
+
+/// Whether some pattern of the scenario asks for such codes.
+class ColourNeeds {
+ public:
+  explicit ColourNeeds(const scenario::Programs& programs);
+
+  /// Whether a pattern fits the line only as long as it has its colours.
+  bool needs(std::string_view coloured, std::string_view plain) const;
+
+ private:
+  std::vector<scenario::Pattern> patterns_;
+};
+
+}  // namespace hearsay::harness

@@ -1,0 +1,173 @@
+#include "harness/container.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <fstream>
+#include <optional>
+#include <sstream>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "base/units.hpp"
+#include "host/image_root.hpp"
+#include "host/own_files.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Returns the fields of the line of /etc/passwd or /etc/group that has this name or this number.
+std::vector<std::string> account_in(const images::Image& image, const char* file, const std::string& name) {
+  std::error_code error;
+  std::ifstream lines(fs::is_regular_file(image.place_of(file), error) ? image.place_of(file) : "");
+  for (std::string line; std::getline(lines, line);) {
+    std::vector<std::string> fields;
+    std::istringstream parts(line);
+    for (std::string field; std::getline(parts, field, ':');) fields.push_back(field);
+    fields.resize(7);
+    if (fields[0] == name || fields[2] == name) return fields;
+  }
+  if (!parse_number<std::uint32_t>(name) && name != "root")
+    throw CannotRun(printable(fmt::format("{} of the image {} has no {}", file, image.name, quote(name))));
+  return {name, "", name, "0", "", name == "0" || name == "root" ? "/root" : "/"};
+}
+
+host::Container settings_of(const scenario::Container& written, const images::Image& image,
+                            const std::string& hostname) {
+  const std::string& user = written.user.empty() ? image.user : written.user;
+  const std::size_t colon = user.find(':');
+  const std::vector<std::string> account =
+      account_in(image, "/etc/passwd", user.empty() ? "0" : user.substr(0, colon));
+  const std::string group =
+      colon == std::string::npos ? account[3] : account_in(image, "/etc/group", user.substr(colon + 1))[2];
+  host::Container settings = {
+      .environment = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+                      "HOSTNAME=" + hostname, "HOME=" + account[5]},
+      .folder = "/" / fs::path(written.folder.empty() ? image.folder : written.folder),
+      .ids = {parse_number<std::uint32_t>(account[2]).value_or(0),
+              parse_number<std::uint32_t>(group).value_or(0)},
+      .has_init = written.has_init};
+  for (const std::vector<std::string>* more : {&image.environment, &written.environment})
+    for (const std::string& variable : *more) host::set_variable(settings.environment, variable);
+  for (const std::string& name : written.unset)
+    std::erase_if(settings.environment,
+                  [&](const std::string& each) { return each.starts_with(name + '='); });
+  if (const int signal =
+          scenario::signal_named(written.stop_signal.empty() ? image.stop_signal : written.stop_signal))
+    settings.stop_signal = signal;
+  return settings;
+}
+
+/// Copies files, folders and links, and counts their bytes.
+void copy_for_volume(const fs::path& from, const fs::path& to, std::uintmax_t& bytes) {
+  constexpr std::uintmax_t kMostMebibytes = 200;
+  constexpr std::uintmax_t kOfEntry = 4096;
+  const fs::file_status status = fs::symlink_status(from);
+  bytes += kOfEntry + (fs::is_regular_file(status) ? fs::file_size(from) : 0);
+  if (bytes > kMostMebibytes << 20)
+    throw CannotRun(
+        fmt::format("it has more than {} MiB, and each node gets a copy in each run", kMostMebibytes));
+  if (fs::is_symlink(status)) return fs::copy_symlink(from, to);
+  if (fs::is_directory(status)) {
+    fs::create_directory(to);
+    for (const fs::path& each : fs::directory_iterator(from))
+      copy_for_volume(each, to / each.filename(), bytes);
+    return fs::permissions(to, status.permissions() | fs::perms::owner_all);
+  }
+  if (!fs::is_regular_file(status)) return;
+  fs::copy_file(from, to);
+  fs::last_write_time(to, fs::last_write_time(from));
+}
+
+fs::path shared_place(const host::NodeFolder& folder, const std::string& name) {
+  return folder.of_run() / fmt::format("shared-{:016x}", std::hash<std::string>()(name));
+}
+
+}  // namespace
+
+Container::Container(const scenario::Server& server, const std::string& hostname)
+    : written_(server.container.value()),
+      image_(images::image_named(written_.image)),
+      settings_(std::make_shared<host::Container>(settings_of(written_, image_, hostname))) {
+  mounts_["/dev/shm"] = {.is_temporary = true};
+  for (const std::vector<std::string>* paths : {&image_.volumes, &server.private_paths})
+    for (const std::string& path : *paths) mounts_[image_.resolved(path)] = {path};
+  for (const scenario::Mount& mount : written_.mounts) mounts_[image_.resolved(mount.path)] = mount;
+  mounts_.erase("/");
+}
+
+/// As in Docker, a command becomes the arguments of the entry point.
+std::vector<std::string> Container::words_for(const std::string& command) const {
+  std::vector<std::string> words = written_.entrypoint.value_or(image_.entrypoint);
+  if (words == std::vector<std::string>{""}) words.clear();
+  std::string_view rest = command;
+  if (rest.starts_with(scenario::kOwnArguments)) {
+    const std::vector<std::string> own =
+        written_.arguments.value_or(written_.entrypoint ? std::vector<std::string>() : image_.command);
+    words.insert(words.end(), own.begin(), own.end());
+    rest = trimmed(rest.substr(scenario::kOwnArguments.size()));
+  }
+  if (!rest.empty())
+    for (std::string& word :
+         host::plain_words(rest).value_or(std::vector<std::string>{"/bin/sh", "-c", std::string(rest)}))
+      words.push_back(std::move(word));
+  if (words.empty())
+    throw CannotRun(
+        printable(fmt::format("the image {} has no command; give one in \"command\"", image_.name)));
+  return words;
+}
+
+void Container::fill(const scenario::Mount& mount, const fs::path& place,
+                     const host::NodeFolder& folder) const try {
+  host::make_folders(folder.of_run(), place.parent_path());
+  host::remove_tree(place);
+  const fs::path source = mount.from.empty() ? image_.place_of(mount.path) : fs::canonical(mount.from);
+  std::uintmax_t bytes = 0;
+  if (mount.text) {
+    if (!(std::ofstream(place, std::ios::binary) << *mount.text << std::flush))
+      throw CannotRun("its text cannot be written; is the disk full?");
+  } else if (!mount.is_temporary && !mount.is_empty && fs::exists(source)) {
+    copy_for_volume(source, place, bytes);
+  } else {
+    host::make_folders(folder.of_run(), place);
+  }
+} catch (const std::runtime_error& error) {
+  throw CannotRun(printable(fmt::format("the volume {} cannot be made from {}: {}", mount.path,
+                                        mount.from.empty() ? image_.name : mount.from, error.what())));
+}
+
+host::NodeFolder Container::prepare(const fs::path& path) const {
+  std::vector<std::string> own;
+  for (const auto& [seen, mount] : mounts_)
+    if (mount.shared.empty()) own.push_back(seen);
+  const bool is_new = !host::open_folder(path);
+  host::NodeFolder folder(path, own, image_.root);
+  for (const auto& [seen, mount] : mounts_)
+    if (mount.shared.empty() && (is_new || mount.is_temporary))
+      fill(mount, folder.inside(seen), folder);
+    else if (!mount.shared.empty() && !host::open_folder(shared_place(folder, mount.shared)))
+      fill(mount, shared_place(folder, mount.shared), folder);
+  return folder;
+}
+
+std::shared_ptr<const host::PrivatePaths> Container::root_for(const host::NodeFolder& folder,
+                                                              std::uint32_t life) const {
+  std::map<fs::path, fs::path> shared;
+  for (const auto& [seen, mount] : mounts_)
+    if (!mount.shared.empty()) shared[seen] = shared_place(folder, mount.shared);
+  return std::make_shared<host::PrivatePaths>(
+      folder, host::image_root_for(folder, shared, image_.resolved(settings_->folder), life));
+}
+
+bool Container::has_program(const std::string& name) const {
+  return std::ranges::any_of(
+      host::paths_of_program(name, settings_->environment),
+      [this](const std::string& path) { return access(image_.place_of(path).c_str(), X_OK) == 0; });
+}
+
+}  // namespace hearsay::harness

@@ -1,0 +1,323 @@
+#include "harness/control.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/shown.hpp"
+#include "checks/flaws.hpp"
+#include "faults/kinds.hpp"
+#include "faults/selection.hpp"
+#include "scenario/groups.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+/// The command with which a node begins the run: that of its first [[nodes.group]], or else that of [nodes].
+std::string first_command(const scenario::Scenario& scenario, NodeId node) {
+  const scenario::Fault nothing = {};
+  faults::Context context = faults::context_of(nothing, scenario.seed, scenario.cluster.nodes);
+  for (const scenario::Group& group : scenario.programs.groups) {
+    context.key = context.key.with("group");  // each draws its own nodes
+    if (faults::Selection(group.nodes, context, "nodes").matches(node, 0)) return group.command;
+  }
+  return scenario.programs.command;
+}
+
+}  // namespace
+
+using history::NodeChange;
+using How = faults::Takedown::How;
+
+Control::Control(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
+                 const faults::Layer& faults, const std::unique_ptr<Transport>& transport)
+    : scenario_(scenario),
+      cluster_(cluster),
+      history_(history),
+      faults_(faults),
+      transport_(transport),
+      busy_key_(scenario.seed, "busy kills") {
+  for (const faults::LateNode& late : faults::late_nodes(scenario))
+    cluster_.set_late(late.node, late.is_listed);
+  if (cluster_.first() == cluster_.nodes())
+    throw CannotRun(fmt::format("with seed {}, all nodes join late", scenario.seed));
+}
+
+void Control::tell(NodeId node, NodeChange::What what, std::string words, std::optional<NodeId> removes) {
+  history_.add(NodeChange{.at = now(),
+                          .node = node,
+                          .what = what,
+                          .by = faults_.acting(),
+                          .removes = removes,
+                          .words = std::move(words)});
+}
+
+// ---- Nodes start.
+
+/// Nodes that start together would tick together, and every seed would show the same phase of their timers.
+/// Whoever tells all nodes to join the first one starts that one first.
+void Control::start_all(Duration within) {
+  const Key offsets(scenario_.seed, "starts");
+  const auto has = [this](std::string_view word) {
+    return scenario::starts_with_placeholder(scenario_.programs, word);
+  };
+  const Duration head_start =
+      has("first") || has(scenario::kFounder) || has(scenario::kJoiner) ? within / 2 : 0;
+  for (NodeId node = 0; node < cluster_.nodes(); ++node) {
+    set_command(node, "");
+    const auto drawn = static_cast<Duration>(
+        scaled(static_cast<std::uint64_t>(within - head_start), offsets.block(node, 0, 0, 0)[0]));
+    if (is_replaced_by_setup(node))
+      leave_out(node);
+    else if (cluster_.has_joined(node) && !orchestrator_.holds_back(node, drawn))
+      start(node, head_start > 0 && node == cluster_.first() ? 0 : head_start + drawn);
+  }
+}
+
+/// A job that forms the cluster would fail without a node that joins late. `setup` then forms the cluster
+/// alone.
+bool Control::is_replaced_by_setup(NodeId node) const {
+  const scenario::Programs& programs = scenario_.programs;
+  const scenario::Group* const group = scenario::group_of(programs, node);
+  if (group == nullptr || !programs.server || !programs.server->setup || !is_job(cluster_.server(node)))
+    return false;
+  return !faults::late_nodes(scenario_).empty() &&
+         std::ranges::none_of(scenario::servers_in(programs), [group](const scenario::Server* each) {
+           return each->container && each->container->dependencies.contains(group->name);
+         });
+}
+
+void Control::leave_out(NodeId job) {
+  cluster_.start(job);
+  tell(job, NodeChange::What::starts, "");
+  history_.add(
+      NodeChange{.at = now(), .node = job, .what = NodeChange::What::killed, .ending = Ending::of_wait(0)});
+  cluster_.kill(job, false);
+}
+
+void Control::start_due() {
+  while (const std::optional<Orchestrator::Start> due = orchestrator_.take())
+    start(due->node, due->delay, due->is_restart ? "is started again by its restart policy" : "");
+}
+
+void Control::start(NodeId node, Duration after, std::string words) {
+  if (orchestrator_.puts_off(node)) return;
+  orchestrator_.cancel_restart(node);
+  const auto down = down_.extract(node);
+  if (down && down.mapped().moves) {
+    cluster_.move(node);
+    words = "starts at the new address " + cluster_.directory().address(node).ip_text();
+  }
+  if (const std::string doubt = cluster_.doubt_of_disk(node); down && down.mapped().how == How::power_off &&
+                                                              !down.mapped().wipe && !doubt.empty() &&
+                                                              !std::exchange(has_doubted_, true))
+    history_.add(metrics::Finding{
+        .text = fmt::format("node {} may have kept more than a real loss of power leaves: {}", node, doubt),
+        .flaw = checks::kKeepsUnsynced,
+        .node = node,
+        .at = now()});
+  cluster_.start(node, after);
+  tell(node, NodeChange::What::starts, std::move(words));
+}
+
+bool Control::restart(NodeId node) {
+  if (departures_.contains(node) && !is_leaving(node)) go_down(node, departures_.extract(node).mapped());
+  if (cluster_.runs(node) || !cluster_.has_joined(node) || has_ended_) return false;
+  if (const auto down = down_.find(node); down != down_.end() && !down->second.comes_back) return false;
+  if (scenario_.programs.server && is_job(cluster_.server(node)) && history_.lives().of(node).has_finished)
+    return false;
+  start(node, 0);
+  return true;
+}
+
+/// A node that is told only of the first one cannot join while that is down.
+bool Control::join(NodeId node) {
+  bool has_contact = is_up(cluster_.first());
+  for (NodeId other = 0;
+       other < cluster_.nodes() && !scenario::starts_with_placeholder(scenario_.programs, "first"); ++other)
+    has_contact |= is_up(other);
+  if (has_contact && !cluster_.has_joined(node)) start(node, 0, "starts for the first time");
+  return has_contact;
+}
+
+void Control::end() {
+  has_ended_ = true;
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (history_.lives().of(node).has_given_in) start(node, 0, "starts again, to join");
+}
+
+void Control::set_command(NodeId node, const std::string& command) {
+  cluster_.set_command(node, command.empty() ? first_command(scenario_, node) : command);
+}
+
+// ---- Nodes go down.
+
+bool Control::take_down(NodeId node, const faults::Takedown& way) {
+  Departure departure = {way, faults_.acting()};
+  const bool waits = way.how == How::stop ? cluster_.runs(node) && cluster_.program(node).runs()
+                                          : way.is_busy && cluster_.is_virtual() && is_up(node);
+  if (!waits) {
+    if (const auto earlier = departures_.extract(node)) {
+      departure.way.wipe |= earlier.mapped().way.wipe;
+      departure.way.moves |= earlier.mapped().way.moves;
+      departure.way.comes_back &= earlier.mapped().way.comes_back;
+      if (departure.by == kGoesOn) departure.by = earlier.mapped().by;
+    }
+    const bool runs = cluster_.runs(node) || orchestrator_.will_restart(node);
+    go_down(node, departure);
+    return runs;
+  }
+  if (departures_.contains(node)) return false;
+  const auto one_in = [this, node](std::uint32_t all) {
+    return busy_key_.block(node, ++busy_draws_, 0, 0)[0] % all == 0;
+  };
+  departure.until = now() + (way.how == How::stop ? way.grace : transport_->stop_at_a_write(node, one_in));
+  departure.is_hindered = !is_up(node) || cluster_.faults().is_paused(node) || way.grace == 0;
+  departures_.emplace(node, departure);
+  if (way.how != How::stop) return true;
+  const scenario::Container* const container = scenario_.programs.server && cluster_.server(node).container
+                                                   ? &*cluster_.server(node).container
+                                                   : nullptr;
+  const bool is_asked = is_up(node) && transport_->client().ask_to_leave(node);
+  tell(node, NodeChange::What::leaves,
+       is_asked               ? "is asked to leave"
+       : container != nullptr ? "gets its stop signal"
+                              : "gets SIGTERM");
+  if (!is_asked && container != nullptr && way.grace == faults::Takedown::kUsualGrace)
+    departures_.at(node).until = now() + container->stop_grace;
+  if (!is_asked) cluster_.program(node).terminate();
+  return true;
+}
+
+bool Control::is_leaving(NodeId node) const {
+  const auto found = departures_.find(node);
+  return found != departures_.end() && found->second.way.how == How::stop;
+}
+
+Tick Control::next() const {
+  Tick next = kNever;
+  for (const auto& [node, departure] : departures_) next = std::min(next, departure.until);
+  return next;
+}
+
+void Control::take_down_due() {
+  const auto is_due = [this](const auto& each) {
+    return each.second.until <= now() || cluster_.program(each.first).has_stopped();
+  };
+  for (auto due = std::ranges::find_if(departures_, is_due); due != departures_.end();
+       due = std::ranges::find_if(departures_, is_due)) {
+    const auto taken = departures_.extract(due);
+    go_down(taken.key(), taken.mapped());
+  }
+  for (NodeId node = 0; is_settling_ && node < cluster_.nodes(); ++node)
+    if (down_.contains(node) || history_.lives().of(node).has_given_in) restart(node);
+}
+
+/// A node may leave with any status, but not by a fault of its own code.
+bool Control::has_left(NodeId node, const Ending& ending) {
+  if (!is_leaving(node)) return false;
+  const Departure departure = departures_.extract(node).mapped();
+  if (ending.is_crash()) return false;
+  go_down(node, departure, true);
+  return true;
+}
+
+bool Control::has_exited(NodeId node, const Ending& ending) {
+  if (!orchestrator_.supervises(node, ending)) return false;
+  const Log& log = cluster_.log(node);
+  history_.add(NodeChange{.at = now(),
+                          .node = node,
+                          .what = NodeChange::What::killed,
+                          .was_up = is_up(node),
+                          .ending = ending,
+                          .last_words = log.last_words(),
+                          .log = log.end(),
+                          .is_restarted = orchestrator_.plan_restart(node, ending)});
+  return true;
+}
+
+/// `has_exited`: the program has ended by itself. A fault also holds down a node that waits for its restart.
+void Control::go_down(NodeId node, const Departure& departure, bool has_exited) {
+  const bool is_between_lives = orchestrator_.cancel_restart(node);
+  if (!cluster_.runs(node) && !has_exited && !is_between_lives) return;
+  orchestrator_.forget_exits(node);
+  const faults::Takedown& way = down_[node] = departure.way;
+  NodeChange change = {.at = now(),
+                       .node = node,
+                       .what = way.wipe ? NodeChange::What::wiped : NodeChange::What::killed,
+                       .by = departure.by,
+                       .was_up = is_up(node),
+                       .moves = way.moves,
+                       .comes_back = way.comes_back};
+  if (way.how == How::kill) {
+    cluster_.log(node).remark(cluster_.now(), way.wipe
+                                                  ? "(a fault kills the server, and wipes its data directory)"
+                                                  : "(a fault kills the server)");
+  } else if (way.how == How::stop) {
+    change.way = NodeChange::Way::stop;
+    change.is_overdue = !has_exited && history_.lives().of(node).is_leaving && !departure.is_hindered;
+    change.words = !has_exited && !is_between_lives ? "is killed after the grace" : "has left";
+  } else {
+    const std::string lost = cluster_.power_off(node, way.syncs_first);
+    change.way = NodeChange::Way::power_off;
+    change.lost = way.wipe ? "" : lost;
+    change.words = "loses power" + (change.lost.empty() ? "" : ", and with it " + lost);
+  }
+  if (way.wipe && !change.words.empty()) change.words += ", and its data is wiped";
+  history_.add(change);
+  cluster_.kill(node, way.wipe);
+}
+
+// ---- Nodes go on.
+
+bool Control::ask(NodeId node, const std::string& action, std::optional<NodeId> target) {
+  const bool removes = action == scenario::kRemove;
+  if (!is_up(node) || is_leaving(node) || !cluster_.server(node).actions.contains(action) ||
+      (target && (removes ? !history_.duties(*target).is_member : !cluster_.has_joined(*target))))
+    return false;
+  tell(node, NodeChange::What::asked,
+       removes ? fmt::format("is told to remove node {}", target.value())
+               : "is told " + shown(action) +
+                     (target ? fmt::format(", with node {} as its target", *target) : ""),
+       removes ? target : std::nullopt);
+  transport_->client().act(node, action, target);
+  return true;
+}
+
+void Control::pause(NodeId node) {
+  const bool was_paused = cluster_.faults().is_paused(node);
+  cluster_.pause(node);
+  if (is_leaving(node)) departures_.at(node).is_hindered = true;
+  if (!was_paused) tell(node, NodeChange::What::paused, "");
+}
+
+void Control::resume(NodeId node) {
+  cluster_.resume(node);
+  if (!cluster_.faults().is_paused(node)) tell(node, NodeChange::What::resumed, "");
+}
+
+void Control::slow(NodeId node, faults::Slowness& by) {
+  cluster_.faults().slow(node, by);
+  transport_->set_slow(node, by, true);
+}
+
+void Control::unslow(NodeId node, faults::Slowness& by) {
+  cluster_.faults().unslow(node, by);
+  transport_->set_slow(node, by, false);
+}
+
+void Control::mislead(NodeId node, const NameFault& fault, bool begins) {
+  begins ? cluster_.name_server().add(node, fault) : cluster_.name_server().remove(node, fault);
+}
+
+void Control::step_clock(NodeId node, Duration step) {
+  cluster_.step_clock(node, step);
+  tell(node, NodeChange::What::stepped,
+       fmt::format("has its wall clock set {} by {}", step < 0 ? "back" : "ahead",
+                   format_duration(std::abs(step))));
+}
+
+}  // namespace hearsay::harness

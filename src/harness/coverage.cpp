@@ -1,0 +1,54 @@
+#include "harness/coverage.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <random>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "host/image_root.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+using host::counters_in;
+
+/// Returns an empty name for a file that no tool reads. Go wants "covcounters.HASH.NUMBER.NUMBER".
+std::string kept_name_of(const std::filesystem::path& file, std::uint64_t unique) {
+  std::string name = file.filename();
+  if (name.starts_with("covmeta.")) return name;
+  if (name.starts_with("covcounters.")) return fmt::format("{}.{}", file.stem().string(), unique);
+  return name.ends_with(".profraw") ? fmt::format("{}.profraw", unique) : "";
+}
+
+}  // namespace
+
+std::vector<std::string> variables_for_coverage(const std::string& folder_of_run, NodeId node,
+                                                std::uint64_t number) {
+  const std::string folder = counters_in(folder_of_run) / fmt::format("{}-{}", node, number);
+  std::error_code unused;  // The program says so if it cannot write there.
+  std::filesystem::create_directories(folder, unused);
+  return {"GOCOVERDIR=" + folder, "LLVM_PROFILE_FILE=" + folder + "/%p.profraw"};
+}
+
+void collect_counters(const std::string& folder_of_run, const std::string& into) try {
+  namespace fs = std::filesystem;
+  fs::create_directories(into);
+  if (!fs::is_directory(counters_in(folder_of_run))) return;
+  std::random_device random;
+  for (const fs::directory_entry& file : fs::recursive_directory_iterator(counters_in(folder_of_run))) {
+    const std::uint64_t unique = std::uint64_t{random()} << 30 ^ random();
+    const fs::path kept = fs::path(into) / kept_name_of(file.path(), unique);
+    if (!kept.has_filename() || !file.is_regular_file() || file.file_size() == 0 || fs::exists(kept))
+      continue;
+    const fs::path partial = fs::path(into) / fmt::format(".partial-{}", unique);
+    fs::copy_file(file, partial);
+    fs::rename(partial, kept);
+  }
+} catch (const std::filesystem::filesystem_error& error) {
+  throw CannotRun(fmt::format("cannot keep the counters in {}, which \"coverage\" in [nodes] names: {}",
+                              quote(into), error.code().message()));
+}
+
+}  // namespace hearsay::harness

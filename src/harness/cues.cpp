@@ -1,0 +1,121 @@
+#include "harness/cues.hpp"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+
+namespace hearsay::harness {
+namespace {
+
+/// So many of the nodes, in ascending order. 0 stands for all.
+std::vector<NodeId> some_of(std::vector<NodeId> nodes, std::uint32_t count, const Key& key) {
+  if (count == 0 || count >= nodes.size()) return nodes;
+  std::ranges::sort(nodes, {}, [&](NodeId node) { return key.block(node, 0, 0, 0); });
+  nodes.resize(count);
+  std::ranges::sort(nodes);
+  return nodes;
+}
+
+Tick last_chance_of(const scenario::Fault& rule) {
+  return !rule.when || rule.when->within == kNever ? kNever : rule.window.at + rule.when->within;
+}
+
+}  // namespace
+
+void Cues::replace(const std::vector<scenario::Fault>& faults) {
+  cues_.clear();
+  busy_until_ = 0;
+  for (const scenario::Fault& rule : faults) {
+    if (!scenario::is_cued(rule)) continue;
+    const auto place =
+        std::ranges::find(scenario_.faults, rule.name, &scenario::Fault::name) - scenario_.faults.begin();
+    Cue& cue =
+        cues_.emplace_back(Cue{rule, static_cast<Fate>(place + 1), rule.when ? kNever : rule.window.at});
+    if (!rule.when) continue;
+    cue.pattern.emplace(rule.when->log);
+    cue.on.emplace(rule.when->on, faults::context_of(rule, scenario_.seed, scenario_.cluster.nodes), "on");
+  }
+}
+
+void Cues::hear(const history::LogLine& line) {
+  for (Cue& cue : cues_) {
+    if (cue.due != kNever || line.at < cue.rule.window.at || line.at > last_chance_of(cue.rule) ||
+        !cue.on.value().matches(line.node, 0))
+      continue;
+    const scenario::Pattern& pattern = cue.pattern.value();
+    if (!pattern.is_in(cue.windows[line.node].add(pattern, line.text))) continue;
+    cue.due = line.at + cue.rule.when.value().after;
+    note_end(cue.rule, cue.due);
+  }
+}
+
+void Cues::note_end(const scenario::Fault& rule, Tick opens) {
+  const Duration length = rule.window.length == kNever ? 0 : rule.window.length;
+  busy_until_ = std::max(busy_until_, opens + length + scenario::longest_downtime(rule).value_or(0));
+}
+
+Tick Cues::next() const {
+  Tick next = kNever;
+  for (const Cue& cue : cues_)
+    if (!cue.has_asked) next = std::min(next, cue.due);
+  return next;
+}
+
+bool Cues::may_open(Tick now, Tick end) const {
+  return std::ranges::any_of(cues_, [&](const Cue& cue) {
+    return cue.due == kNever ? now <= last_chance_of(cue.rule) : cue.due <= end;
+  });
+}
+
+/// A fault with roles asks for them again at each opening.
+std::vector<Cues::Opening> Cues::take(Tick now, workload::Client& client) {
+  std::vector<Opening> openings;
+  std::erase_if(cues_, [&](Cue& cue) {
+    if (cue.due > now) return false;
+    const std::set<std::string> roles = scenario::roles_in(cue.rule);
+    if (!std::exchange(cue.has_asked, true))
+      for (const std::string& role : roles) client.ask_for(role);
+    if (std::ranges::any_of(roles, [&](const std::string& role) { return client.holders(role) == nullptr; }))
+      return false;
+    if (std::optional<metrics::Journal::Step> step = step_of(cue, now, client))
+      openings.push_back({*std::move(step), cue.openings});
+    if (cue.openings++ == 0) note_end(cue.rule, now);
+    const Duration every = cue.rule.window.every;
+    if (roles.empty() || every == 0) return true;
+    cue.due += ((now - cue.due) / every + 1) * every;
+    cue.has_asked = false;
+    return false;
+  });
+  return openings;
+}
+
+/// Nothing if some role has no node.
+std::optional<metrics::Journal::Step> Cues::step_of(const Cue& cue, Tick now,
+                                                    const workload::Client& client) const {
+  using Kind = scenario::Selector::Kind;
+  const scenario::Fault& rule = cue.rule;
+  const faults::Context context = faults::context_of(rule, scenario_.seed, scenario_.cluster.nodes);
+  const std::vector<const scenario::Selector*> selectors = scenario::selectors_in(rule);
+  metrics::Journal::Step step = {cue.fault, now};
+  for (std::size_t place = 0; place < selectors.size(); ++place) {
+    const scenario::Selector& selector = *selectors[place];
+    const bool acts = !rule.role.empty() && &selector == &rule.get<scenario::Selector>("nodes");
+    if (selector.kind != Kind::role && !acts) continue;
+    faults::Selection written(selector, context, "nodes");
+    std::vector<NodeId> nodes;
+    for (const auto& [node, owner] :
+         *client.holders(selector.kind == Kind::role ? selector.role : rule.role)) {
+      const bool fits = selector.kind == Kind::role
+                            ? !selector.of || selector.of == owner
+                            : selector.kind == Kind::count || written.matches(node, cue.openings);
+      if (fits && (!acts || client.holders(rule.role)->contains(node))) nodes.push_back(node);
+    }
+    if (nodes.empty()) return {};
+    step.chosen[place] =
+        some_of(std::move(nodes), selector.count, context.key.with(place).with(cue.openings));
+  }
+  return step;
+}
+
+}  // namespace hearsay::harness

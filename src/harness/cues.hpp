@@ -1,0 +1,68 @@
+#pragma once
+
+// Opens the faults that wait for a line of a log, or for the roles of nodes.
+
+#include <cstdint>
+#include <list>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "faults/selection.hpp"
+#include "history/record.hpp"
+#include "metrics/journal.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/scenario.hpp"
+#include "workload/client.hpp"
+
+namespace hearsay::harness {
+
+class Cues {
+ public:
+  /// The scenario must outlive this object.
+  explicit Cues(const scenario::Scenario& scenario) : scenario_(scenario) {}
+
+  /// From now on, it waits for those of these faults that need a cue. They have their times in the run.
+  void replace(const std::vector<scenario::Fault>& faults);
+
+  void hear(const history::LogLine& line);
+
+  /// When `take` next has something to do, besides after each answer of a node.
+  Tick next() const;
+
+  /// Whether some fault may still open until `end`.
+  bool may_open(Tick now, Tick end) const;
+
+  /// When the faults that have had their line, and those that have opened, are over for the first time.
+  Tick busy_until() const { return busy_until_; }
+
+  struct Opening {
+    metrics::Journal::Step step;
+    std::uint64_t number;  ///< 0 is the first of its fault
+  };
+
+  /// Asks for the roles that are due, and returns the faults that open now.
+  std::vector<Opening> take(Tick now, workload::Client& client);
+
+ private:
+  struct Cue {
+    scenario::Fault rule;
+    Fate fault;
+    Tick due;  // kNever: it waits for its line
+    std::optional<scenario::Pattern> pattern = {};
+    std::optional<faults::Selection> on = {};
+    std::map<NodeId, scenario::LineWindow> windows = {};
+    bool has_asked = false;
+    std::uint64_t openings = 0;
+  };
+
+  std::optional<metrics::Journal::Step> step_of(const Cue& cue, Tick now,
+                                                const workload::Client& client) const;
+  void note_end(const scenario::Fault& rule, Tick opens);
+
+  const scenario::Scenario& scenario_;
+  std::list<Cue> cues_;
+  Tick busy_until_ = 0;
+};
+
+}  // namespace hearsay::harness

@@ -1,0 +1,73 @@
+#pragma once
+
+// Keeps the events of a run, and tells them at its end, in order of time. Only then is it known which node
+// held which version.
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "faults/layer.hpp"
+#include "metrics/event.hpp"
+
+namespace hearsay::harness {
+
+class EventLog {
+ public:
+  /// `sink` is null if nobody asked for events.
+  explicit EventLog(metrics::EventSink* sink) : sink_(sink) {}
+
+  void add(metrics::Event event) {
+    if (sink_ != nullptr) events_.push_back(std::move(event));
+  }
+
+  /// Adds an event of a message that tells these versions.
+  void add_message(metrics::Event event, const std::vector<Slot>& told) {
+    if (sink_ == nullptr) return;
+    for (const Slot slot : told) event.more.push_back(Version{slot} + 1);
+    if (!told.empty()) {
+      event.version = event.more.front();
+      event.more.erase(event.more.begin());
+    }
+    add(std::move(event));
+  }
+
+  /// Adds an event for each fault that opens or closes from `begin` until `end`.
+  void add_windows(const faults::Layer& faults, Tick begin, Tick end) {
+    const std::size_t most = events_.size() + 10'000;
+    for (Tick at = faults.next_window(begin - 1); at <= end && events_.size() < most && sink_ != nullptr;
+         at = faults.next_window(at))
+      faults.for_each_window_change(at, [&](const metrics::Event& event) { add(event); });
+  }
+
+  /// The same for one fault that has just got its window, and its nodes. `words` tell what it does.
+  void add_windows(const scenario::Window& window, Fate fault, Tick end, const std::string& words) {
+    constexpr int kMost = 1'000;
+    Tick at = window.at;
+    for (int changes = 0; sink_ != nullptr && at <= end && changes < kMost; ++changes) {
+      if (window.open(at) != window.open(at - 1))
+        add({.at = at,
+             .kind = window.open(at) ? metrics::Event::Kind::open : metrics::Event::Kind::close,
+             .fate = fault,
+             .type = words});
+      at = faults::Window(window).change_after(at);
+    }
+  }
+
+  void tell() {
+    const auto when = [](const metrics::Event& event) {  // a version is published before anybody learns it
+      return std::tuple(event.at, event.kind != metrics::Event::Kind::publish, event.kind);
+    };
+    std::ranges::stable_sort(events_, {}, when);
+    for (const metrics::Event& event : events_) {
+      sink_->reached(event.at);
+      sink_->happened(event);
+    }
+  }
+
+ private:
+  metrics::EventSink* sink_;
+  std::vector<metrics::Event> events_;
+};
+
+}  // namespace hearsay::harness

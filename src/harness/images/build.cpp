@@ -1,0 +1,110 @@
+#include "harness/images/build.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <tuple>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "harness/images/image.hpp"
+#include "harness/images/sources.hpp"
+#include "harness/images/tool.hpp"
+#include "host/folder.hpp"
+
+namespace hearsay::images {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string end_of_output(std::string_view output) {
+  constexpr std::size_t kMostBytes = 2'000;
+  if (output.size() > kMostBytes) {
+    output.remove_prefix(output.size() - kMostBytes);
+    output.remove_prefix(output.find('\n') + 1);
+  }
+  return printable(trimmed(output), "\n\t");
+}
+
+fs::path dockerfile_of(const scenario::ImageBuild& build) {
+  const fs::path context = build.context;
+  if (!build.dockerfile.empty()) return context / build.dockerfile;
+  for (const char* const name : {"Dockerfile", "dockerfile", "Containerfile"})
+    if (std::error_code error; fs::exists(context / name, error)) return context / name;
+  return context / "Dockerfile";
+}
+
+/// A builder of Buildx may keep an image to itself, unless it gets --load. The classic builder refuses that
+/// option.
+bool uses_buildx() {
+  const char* const wanted = secure_getenv("DOCKER_BUILDKIT");
+  return (wanted == nullptr || (std::string_view(wanted) != "0" && lower_case(wanted) != "false")) &&
+         run_tool({"docker", "buildx", "version"}).has_succeeded;
+}
+
+/// Podman keeps a healthcheck only in Docker's format.
+void build_with(const std::string& engine, const std::vector<std::string>& names,
+                const scenario::ImageBuild& build) {
+  const std::string& name = names.front();
+  const bool is_remote = scenario::ImageBuild::is_remote(build.context);
+  const host::Folder scratch;
+  const std::string file = build.text  ? scratch.path() + "/Dockerfile"
+                           : is_remote ? build.dockerfile
+                                       : fs::absolute(dockerfile_of(build)).string();
+  if (build.text && !(std::ofstream(file) << *build.text << std::flush))
+    throw CannotRun(file + ": cannot be written; is the disk full?");
+  std::vector<std::string> words = {engine, "build"};
+  for (const std::string& each : names) words.insert(words.end(), {"--tag", each});
+  if (engine == "docker" && uses_buildx()) words.emplace_back("--load");
+  if (engine == "podman") words.emplace_back("--format=docker");
+  if (!file.empty()) words.insert(words.end(), {"--file", file});
+  words.insert(words.end(), build.options.begin(), build.options.end());
+  words.push_back(is_remote ? build.context : fs::absolute(build.context).string());
+  fmt::print(stderr, "building {} with {}\n", printable(name), engine);
+  if (const ToolResult result = run_tool(words, ToolUse::build); !result.has_succeeded)
+    throw CannotRun(
+        fmt::format("{} cannot build {}. To test an image that exists already, add --set nodes.build=false. "
+                    "The build ends with:\n{}",
+                    engine, printable(name), end_of_output(result.output)));
+}
+
+}  // namespace
+
+std::string build_image(const std::vector<std::string>& names, const scenario::ImageBuild& build) {
+  for (const scenario::ImageBuild& base : build.bases)
+    if (std::string why = build_image({base.name}, base); !why.empty()) return why;
+  static std::map<std::string, scenario::ImageBuild> built;
+  if (std::ranges::all_of(names, [&](const std::string& name) {
+        return built.contains(name) && is_same_build(built.at(name), build);
+      }))
+    return "";
+  const fs::path needed = build.text ? fs::path(build.context) : dockerfile_of(build);
+  if (std::error_code error; !scenario::ImageBuild::is_remote(build.context) && !fs::exists(needed, error))
+    return needed.lexically_normal().string() + " is missing";
+  for (const char* const engine : {"docker", "podman"})
+    if (run_tool({engine, "info"}).has_succeeded) {
+      build_with(engine, names, build);
+      note_built(engine, names);
+      for (const std::string& name : names) {
+        built[name] = build;
+        forget_image(name);
+      }
+      return "";
+    }
+  return "neither Docker nor Podman answers";
+}
+
+bool is_same_build(const scenario::ImageBuild& one, const scenario::ImageBuild& other) {
+  const auto inputs_of = [](const scenario::ImageBuild& build) {
+    return std::tuple((fs::path(build.context) / "").lexically_normal(),
+                      dockerfile_of(build).lexically_normal(), build.text, build.options);
+  };
+  return inputs_of(one) == inputs_of(other);
+}
+
+}  // namespace hearsay::images

@@ -1,0 +1,209 @@
+#include "harness/images/cache.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <chrono>
+#include <cstdlib>
+#include <fstream>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "base/errors.hpp"
+#include "harness/images/layers.hpp"
+#include "host/descriptor.hpp"
+#include "host/guard.hpp"
+#include "host/own_files.hpp"
+
+namespace hearsay::images {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kExtent = "extent";
+constexpr const char* kPinned = "pinned";
+
+/// An overlay cannot change the files of another user.
+fs::path cache_of_images() {
+  const char* const cache = std::getenv("XDG_CACHE_HOME");
+  const char* const home = std::getenv("HOME");
+  const fs::path path =
+      (cache != nullptr && *cache == '/' ? fs::path(cache)
+       : home != nullptr && *home == '/' ? fs::path(home) / ".cache"
+                                         : host::temporary_folder() / fmt::format("cache-{}", geteuid())) /
+      "hearsay/images";
+  std::error_code error;
+  if (fs::create_directories(path, error)) fs::permissions(path, fs::perms::owner_all, error);
+  if (struct stat is = {}; stat(path.c_str(), &is) != 0 || is.st_uid != geteuid())
+    throw CannotRun(fmt::format("the cache {} {}; let XDG_CACHE_HOME name a folder of your own",
+                                path.string(),
+                                error ? "cannot be made: " + error.message() : "belongs to another user"));
+  return fs::canonical(path);
+}
+
+fs::path note_of(const std::string& name) {
+  return cache_of_images() / ("name-" + digest_of(name).substr(7, 32));
+}
+
+CachedName name_in(const fs::path& note) {
+  CachedName name;
+  std::ifstream(note) >> name.stamp >> name.id;
+  return name;
+}
+
+/// Returns no descriptor if the lock is refused. Whoever uses a folder holds a shared lock on it.
+host::Descriptor locked(const fs::path& folder, int how) {
+  host::Descriptor opened(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  return opened && flock(opened.number(), how) == 0 ? std::move(opened) : host::Descriptor();
+}
+
+std::string whole_text_of(const fs::path& file) {
+  std::ifstream in(file);
+  return {std::istreambuf_iterator<char>(in), {}};
+}
+
+struct ImageExtent {
+  std::uint64_t entries = 0;
+  std::uint64_t bytes = 0;
+
+  std::string text() const { return fmt::format("hearsay/image/2 {} {}\n", entries, bytes); }
+};
+
+ImageExtent extent_of(const fs::path& root) {
+  ImageExtent extent;
+  std::error_code error;
+  for (fs::recursive_directory_iterator each(root, error); !error && each != end(each);
+       each.increment(error)) {
+    ++extent.entries;
+    if (struct stat is = {}; lstat(each->path().c_str(), &is) == 0 && S_ISREG(is.st_mode))
+      extent.bytes += static_cast<std::uint64_t>(is.st_size);
+  }
+  return extent;
+}
+
+/// Release 0.7 wrote no extent, and did not note which images its failures need.
+bool is_pinned(const fs::path& folder) {
+  return fs::exists(folder / kPinned) || !fs::exists(folder / kExtent);
+}
+
+bool is_whole(const std::string& id) {
+  const fs::path folder = folder_of_image(id);
+  if (digest_of(whole_text_of(folder / "config.json")) != id) return false;
+  const ImageExtent extent = extent_of(folder / "root");
+  return fs::exists(folder / kExtent) ? whole_text_of(folder / kExtent) == extent.text() : extent.bytes > 0;
+}
+
+/// A folder in the cache that is removed in the end, also if Hearsay is killed.
+class Scratch {
+ public:
+  Scratch() : path_(cache_of_images() / "part-XXXXXX") {
+    if (mkdtemp(path_.data()) == nullptr) throw CannotRun(path_ + ": cannot make a folder there");
+    host::entrust_folder(path_);
+    lock_ = locked(path_, LOCK_SH);
+  }
+  ~Scratch() { host::remove_tree(path_); }
+  Scratch(const Scratch&) = delete;
+  Scratch& operator=(const Scratch&) = delete;
+
+  fs::path path() const { return path_; }
+
+ private:
+  std::string path_;
+  host::Descriptor lock_;
+};
+
+void check_platform(const nlohmann::json& config) {
+  const std::string platform =
+      fmt::format("{}/{}", config.value("os", "linux"), config.value("architecture", ""));
+  if (platform != "linux/" + own_architecture())
+    throw CannotRun(
+        fmt::format("it is built for {}, but this machine is linux/{}; Hearsay emulates no processor",
+                    platform, own_architecture()));
+}
+
+}  // namespace
+
+fs::path folder_of_image(const std::string& id) { return cache_of_images() / id.substr(id.find(':') + 1); }
+
+/// The locks last until the process ends.
+bool is_cached(const std::string& id) {
+  static auto& in_use = *new std::map<std::string, host::Descriptor>();
+  if (!is_digest(id) || in_use.contains(id)) return is_digest(id);
+  host::Descriptor lock = locked(folder_of_image(id), LOCK_SH);
+  if (is_whole(id)) in_use.emplace(id, std::move(lock));
+  return in_use.contains(id);
+}
+
+std::string add_to_cache(const Source& source) {
+  const Scratch scratch;
+  const Packed packed = source.fetch(scratch.path());
+  const std::string id = digest_of(packed.config);
+  if (is_cached(id)) return id;
+  const auto config = nlohmann::json::parse(packed.config);
+  check_platform(config);
+  const std::vector<std::string> digests = config.at("rootfs").at("diff_ids");
+  if (digests.size() != packed.layers.size())
+    throw CannotRun("it is damaged: its manifest lacks some layers");
+  const fs::path folder = scratch.path() / "image";
+  fs::create_directories(folder / "root");
+  unpack(packed.layers, digests, folder / "root");
+  if (!(std::ofstream(folder / "config.json") << packed.config << std::flush))
+    throw CannotRun(fmt::format("cannot write to {}", cache_of_images().string()));
+  std::ofstream(folder / kExtent) << extent_of(folder / "root").text();
+  if (fs::exists(folder_of_image(id)) && !is_cached(id)) {
+    if (is_pinned(folder_of_image(id))) std::ofstream(folder / kPinned).flush();
+    host::remove_tree(folder_of_image(id));
+  }
+  if (std::error_code error; fs::rename(folder, folder_of_image(id), error), !is_cached(id))
+    throw CannotRun(fmt::format("cannot write to {}: {}", cache_of_images().string(), error.message()));
+  return id;
+}
+
+CachedName cached_name(const std::string& name) { return name_in(note_of(name)); }
+
+void note_name(const std::string& name, const CachedName& now) {
+  std::ofstream(note_of(name)) << now.stamp << ' ' << now.id << '\n';
+}
+
+std::string cached_with_stamp(const std::string& stamp) {
+  std::error_code missing;
+  for (const fs::path& each : std::vector<fs::path>(fs::directory_iterator(cache_of_images(), missing), {}))
+    if (each.filename().string().starts_with("name-"))
+      if (const CachedName noted = name_in(each); noted.stamp == stamp && is_cached(noted.id))
+        return noted.id;
+  return "";
+}
+
+void pin(const std::string& id) { std::ofstream(folder_of_image(id) / kPinned).flush(); }
+
+void tidy_cache(std::uint64_t most_bytes) {
+  constexpr std::chrono::hours kToUnpack(1);  // Release 0.7 locks no folder.
+  std::set<fs::path> named;
+  std::multimap<fs::file_time_type, std::pair<fs::path, std::uint64_t>> by_age;
+  std::uint64_t bytes = 0;
+  for (const fs::path& each : std::vector<fs::path>(fs::directory_iterator(cache_of_images()), {})) {
+    const std::string name = each.filename();
+    std::error_code gone;
+    const fs::file_time_type made = fs::last_write_time(each, gone);
+    if (name.starts_with("name-")) named.insert(folder_of_image(name_in(each).id));
+    if (is_digest("sha256:" + name))
+      bytes += by_age.emplace(made, std::pair(each, extent_of(each).bytes))->second.second;
+    if (name.starts_with("part-") && made + kToUnpack < fs::file_time_type::clock::now() &&
+        locked(each, LOCK_EX | LOCK_NB))
+      host::remove_tree(each);
+  }
+  for (const auto& [made, image] : by_age) {
+    if (bytes <= most_bytes || named.contains(image.first)) continue;
+    if (const host::Descriptor lock = locked(image.first, LOCK_EX | LOCK_NB);
+        lock && !is_pinned(image.first)) {
+      host::remove_tree(image.first);
+      bytes -= image.second;
+    }
+  }
+}
+
+}  // namespace hearsay::images

@@ -1,0 +1,164 @@
+#include "harness/inspector.hpp"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <utility>
+#include <variant>
+
+#include "base/shown.hpp"
+#include "workload/generator.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+/// Waits briefly for a letter of standard input. Returns whether its line, or the input, has ended.
+bool user_goes_on() {
+  constexpr int kMilliseconds = 10;
+  pollfd input = {STDIN_FILENO, POLLIN, 0};
+  char letter = 0;
+  return poll(&input, 1, kMilliseconds) > 0 && (read(STDIN_FILENO, &letter, 1) <= 0 || letter == '\n');
+}
+
+}  // namespace
+
+Inspector::Inspector(const scenario::Scenario& scenario, std::function<std::vector<host::Node*>()> programs)
+    : programs_(std::move(programs)),
+      stop_(scenario.programs.stop),
+      journal_(scenario.programs.keeps_journal || stop_ ? std::make_shared<metrics::Journal>() : nullptr) {
+  if (is_on()) journal_->schedule.is_aimed = workload::aims_at_writes(scenario);
+}
+
+void Inspector::begin(Tick now) {
+  has_begun_ = true;
+  if (!is_on()) return;
+  for (Message& message : journal_->messages) {
+    message.sent -= now;
+    if (message.ended != kNever) message.ended -= now;
+  }
+  for (metrics::Journal::Line& line : journal_->lines) line.at -= now;
+  for (metrics::Journal::Request& request : journal_->requests) request.at -= now;
+  for (metrics::Journal::Life& life : journal_->lives)
+    for (Tick* const time : {&life.starts, &life.ready, &life.ends})
+      if (*time != kNever) *time -= now;
+}
+
+bool Inspector::has_room(std::size_t& used, std::size_t more) {
+  if (!is_on()) return false;
+  used += more;
+  journal_->is_whole &= used <= metrics::Journal::kMostBytes;
+  return used <= metrics::Journal::kMostBytes;
+}
+
+std::uint64_t Inspector::add(Message message) {
+  const std::size_t written =
+      (journal_ && journal_->has_packets ? 2 : 1) * message.body.size();  // as hex digits
+  if (!has_room(bytes_of_messages_, sizeof message + written + sizeof(Version) * message.versions.size()))
+    return 0;
+  journal_->messages.push_back(std::move(message));
+  return journal_->messages.size();
+}
+
+void Inspector::ended(std::uint64_t number, Tick now, Message::End end, Fate fault) {
+  if (number == 0) return;
+  Message& message = journal_->messages[number - 1];
+  message.ended = now;
+  message.end = end;
+  message.fault = fault;
+}
+
+void Inspector::add(metrics::Journal::Line line) {
+  if (has_room(bytes_of_lines_, sizeof line + line.text.size())) journal_->lines.push_back(std::move(line));
+}
+
+void Inspector::add(metrics::Journal::Request request) {
+  if (has_room(bytes_of_requests_, sizeof request + request.operation.size() + request.answer.size()))
+    journal_->requests.push_back(std::move(request));
+}
+
+void Inspector::add(metrics::Journal::Change change) {
+  if (has_room(bytes_of_lines_, sizeof change + change.words.size()))
+    journal_->changes.push_back(std::move(change));
+}
+
+void Inspector::add(metrics::Journal::Step step) {
+  if (has_room(bytes_of_lines_, sizeof step)) journal_->steps.push_back(std::move(step));
+}
+
+void Inspector::add(metrics::Journal::Start start) {
+  if (is_on() && std::ranges::count(journal_->starts, start) == 0 &&
+      has_room(bytes_of_lines_, sizeof start + start.command.size()))
+    journal_->starts.push_back(std::move(start));
+}
+
+void Inspector::add(const metrics::Usage& usage) {
+  if (has_room(bytes_of_lines_, sizeof usage)) journal_->usage.push_back(usage);
+}
+
+void Inspector::follow(const history::Record& record) {
+  if (!is_on()) return;
+  if (const auto* change = std::get_if<history::NodeChange>(&record)) follow_life(*change);
+  if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
+    journal_->schedule.rounds.push_back(round->at);
+  if (const auto* write = std::get_if<history::Operation>(&record);
+      write != nullptr && write->writes() && write->result == history::Operation::Result::open &&
+      write->purpose == history::Purpose::load)
+    journal_->schedule.writes.push_back({write->invoked, write->node});
+}
+
+void Inspector::follow_life(const history::NodeChange& change) {
+  using What = history::NodeChange::What;
+  std::vector<metrics::Journal::Life>& lives = journal_->lives;
+  const auto last =
+      std::ranges::find(lives.rbegin(), lives.rend(), change.node, &metrics::Journal::Life::node);
+  if (last == lives.rend() || last->ends != kNever) {
+    if (change.what == What::starts) lives.push_back({change.node, change.at});
+  } else if (change.goes_down()) {
+    last->ends = change.at;
+  } else if (change.what == What::ready) {
+    last->ready = std::min(last->ready, change.at);
+  }
+}
+
+void Inspector::add_to_pcap(const std::string& bytes) {
+  if (std::size_t used = is_on() ? journal_->pcap.size() : 0; has_room(used, bytes.size()))
+    journal_->pcap += bytes;
+  if (is_on()) journal_->has_packets = true;
+}
+
+void Inspector::stop_if_due(Tick now) {
+  if (!stop_) return;
+  const std::vector<Message>& messages = journal_->messages;
+  const std::uint64_t number = stop_->message;
+  if (number == 0 ? now < next() : number > messages.size() || messages[number - 1].ended > now) return;
+  stop_.reset();
+  std::string text = has_begun_ ? "stopped at " + shown_time(now) : "stopped while nodes start";
+  if (number != 0)
+    text += fmt::format(", at message {} from {} to {}", number, messages[number - 1].from,
+                        messages[number - 1].to);
+  text += ". In another terminal, attach a debugger, set breakpoints, and continue there:\n";
+  const std::vector<host::Node*> programs = programs_();
+  for (std::size_t node = 0; node < programs.size(); ++node)
+    if (programs[node] != nullptr && programs[node]->runs())
+      text += fmt::format("  n{}  gdb -p {}\n", node, programs[node]->process());
+  fmt::print(stderr, "{}Then press Enter here to go on.\n", text);
+  while (!user_goes_on())
+    for (host::Node* program : programs)
+      if (program != nullptr) program->serve_debugger();
+}
+
+std::shared_ptr<const metrics::Journal> Inspector::finish(const history::JsonLines* history) {
+  if (stop_)
+    fmt::print(stderr, "the run ended before --stop-at; it had {} messages\n", journal_->messages.size());
+  if (is_on()) std::ranges::stable_sort(journal_->lines, {}, &metrics::Journal::Line::at);
+  if (is_on() && history != nullptr) {
+    journal_->history = history->text();
+    journal_->is_whole &= history->is_whole();
+  }
+  return std::move(journal_);
+}
+
+}  // namespace hearsay::harness

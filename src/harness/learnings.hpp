@@ -1,0 +1,29 @@
+#pragma once
+
+// Tells the ledger what nodes learned, after the last read. So programs commit by the same rules as models.
+
+#include "base/ids.hpp"
+#include "base/time.hpp"
+#include "gossip/engine/network.hpp"
+#include "gossip/engine/observer.hpp"
+#include "harness/event_log.hpp"
+#include "harness/timeline.hpp"
+#include "metrics/commit_counter.hpp"
+#include "metrics/outcome.hpp"
+
+namespace hearsay::harness {
+
+/// What keeps the account of a run.
+struct Books {
+  const engine::Network& network;
+  metrics::Ledger& ledger;
+  engine::Observer& observer;
+  EventLog& events;
+};
+
+/// Ends a run at `end`. Tells the learnings to the ledger, the observer and the events, and returns what was
+/// measured.
+metrics::Outcome outcome_of(const scenario::Scenario& scenario, const Spread& spread, const Books& books,
+                            Tick end, bool interrupted, metrics::Programs found);
+
+}  // namespace hearsay::harness

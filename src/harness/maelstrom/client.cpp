@@ -1,0 +1,284 @@
+#include "harness/maelstrom/client.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <string_view>
+#include <utility>
+#include <variant>
+
+#include "base/errors.hpp"
+#include "base/shown.hpp"
+#include "base/units.hpp"
+#include "checks/flaws.hpp"
+#include "host/errors.hpp"
+#include "workload/sums.hpp"
+
+namespace hearsay::harness {
+
+using history::Operation;
+
+MaelstromClient::MaelstromClient(const scenario::Scenario& scenario, history::History& history,
+                                 const workload::Generator& generator, Nodes nodes)
+    : scenario_(scenario),
+      kind_(workload::kind_of(scenario)),
+      history_(history),
+      generator_(generator),
+      nodes_(std::move(nodes)),
+      is_timed_(workload::is_timed(kind_, scenario)),
+      rpc_(scenario, nodes_.send),
+      sampler_(scenario, history.is_virtual()),
+      readers_(history.nodes()) {}
+
+// ---- Nodes start and end.
+
+void MaelstromClient::observe(const history::Record& record) {
+  if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
+  if (const auto* message = std::get_if<history::Message>(&record);
+      message != nullptr && message->what == history::Message::What::delivered)
+    stirred(message->to);
+  if (const auto* change = std::get_if<history::PhaseChange>(&record);
+      change != nullptr && change->phase == history::Phase::end)
+    add_hints();
+}
+
+void MaelstromClient::take(const history::NodeChange& change) {
+  const NodeId node = change.node;
+  if (change.what == history::NodeChange::What::starts) rpc_.introduce(node);
+  if (!change.goes_down()) return;
+  if (history_.is_virtual() && change.last_words.find("no new privileges") != std::string::npos)
+    throw host::NotVirtual("it runs sudo");
+  if (!history_.has_formed() && !change.was_up && !change.is_killed())
+    throw CannotRun(fmt::format("node {} {} before it answered \"{}\"{}", node,
+                                change.ending ? change.ending->words : "", rpc_.owed(node),
+                                change.last_words));
+  for (const Operation& open : rpc_.forget(node)) complete(open, Operation::Result::unknown);
+}
+
+void MaelstromClient::add_hints() {
+  for (NodeId node = 0; node < history_.nodes(); ++node)
+    if (std::string text = rpc_.stray(node); !text.empty())
+      history_.add(
+          history::Hint{node, history::Hint::About::answers, std::move(text), checks::kWrongReplyId});
+  if (rpc_.malformed()) history_.add(*rpc_.malformed());
+}
+
+std::string MaelstromClient::why_not_formed() const {
+  NodeId node = 0;
+  while (!history_.is_starting(node)) ++node;
+  return fmt::format("node {} did not answer \"{}\" within {}{}{}", node, rpc_.owed(node),
+                     format_duration(scenario_.programs.start_within), rpc_.stray(node),
+                     nodes_.last_words(node));
+}
+
+std::string MaelstromClient::why_not_back(NodeId node) const {
+  return fmt::format("node {} did not answer \"{}\" after a restart{}", node, rpc_.owed(node),
+                     nodes_.last_words(node));
+}
+
+// ---- Clients ask.
+
+void MaelstromClient::stirred(NodeId node) {
+  if (history_.has_begun()) sampler_.stirred(node, nodes_.now());
+}
+
+bool MaelstromClient::wants_sample(NodeId node) const {
+  const history::Holdings& holdings = history_.holdings();
+  return !is_last_read() && holdings.holder(node).held < holdings.versions() && history_.is_up(node);
+}
+
+Tick MaelstromClient::next() const {
+  Tick next = kNever;
+  for (NodeId node = 0; is_timed_ && node < history_.nodes(); ++node)
+    if (wants_sample(node)) next = std::min(next, sampler_.due(node));
+  return next;
+}
+
+void MaelstromClient::prepare() {
+  for (NodeId node = 0; is_timed_ && node < history_.nodes(); ++node)
+    if (wants_sample(node) && sampler_.due(node) <= nodes_.now()) read(node, history::Purpose::probe);
+}
+
+void MaelstromClient::read(NodeId node, history::Purpose purpose) {
+  invoke({.function = Operation::Function::read,
+          .node = node,
+          .purpose = purpose,
+          .client = node,
+          .number = history_.operations() + 1,
+          .invoked = nodes_.now()});
+}
+
+void MaelstromClient::invoke(const Operation& operation) {
+  if (operation.writes()) {
+    sampler_.wrote(operation.invoked);
+    sampler_.stirred(operation.node, operation.invoked);
+  } else {
+    sampler_.asked(operation.node, operation.number, operation.invoked);
+  }
+  history_.add(operation);
+  rpc_.ask(operation);
+}
+
+void MaelstromClient::ask_all() {
+  for (NodeId node = 0; node < history_.nodes(); ++node)
+    if (history_.is_up(node)) read(node, history::Purpose::probe);
+}
+
+void MaelstromClient::ask_last() {
+  for (NodeId node = 0; node < history_.nodes(); ++node) {
+    if (!owes_state(node)) continue;
+    readers_[node].has_refused = readers_[node].has_spoken = false;
+    read(node, history::Purpose::last);
+  }
+}
+
+bool MaelstromClient::has_last_answers() const {
+  for (NodeId node = 0; node < history_.nodes(); ++node)
+    if (owes_state(node)) return false;
+  return true;
+}
+
+void MaelstromClient::end_last_read() {
+  for (NodeId node = 0; node < history_.nodes(); ++node) {
+    if (!owes_state(node)) continue;
+    history_.add(history::Silence{node, history::Silence::About::versions});
+    if (readers_[node].has_refused) continue;  // the check "answers" tells that
+    const std::string_view what = readers_[node].has_spoken ? "still sends messages, but did not answer"
+                                                            : "writes nothing any more, and did not answer";
+    history_.add(metrics::Finding{
+        .text = fmt::format("node {} {} the last read{}", node, what, nodes_.last_words(node)),
+        .flaw = checks::kReadUnanswered,
+        .node = node,
+        .at = nodes_.now(),
+        .figure = std::string(checks::kCrashes),
+        .scope = {{metrics::Symptom::silence}}});
+  }
+}
+
+// ---- Nodes answer.
+
+void MaelstromClient::hear(NodeId node, const std::string& client, const Json& body) {
+  using What = Rpc::Heard::What;
+  const Rpc::Heard heard = rpc_.hear(node, client, body);
+  if (heard.what == What::answer)
+    return heard.operation.writes() ? hear_write(heard.operation, body) : hear_read(heard.operation, body);
+  if (heard.what == What::refused_init) {
+    const std::string refusal = "refused \"init\": " + shown(body.dump());
+    if (!history_.has_begun()) throw CannotRun(fmt::format("node {} {}", node, refusal));
+    nodes_.blame(node, refusal, checks::kInitRefused);
+  }
+  if (heard.what != What::ready) return;
+  readers_[node] = {};
+  if (history_.operations() > 0) sampler_.reset(node, nodes_.now());
+  history_.add(history::NodeChange{nodes_.now(), node, history::NodeChange::What::ready});
+}
+
+void MaelstromClient::complete(Operation operation, Operation::Result result, std::string error) {
+  operation.completed = nodes_.now();
+  operation.result = result;
+  operation.error = std::move(error);
+  history_.add(std::move(operation));
+}
+
+void MaelstromClient::hear_write(const Operation& write, const Json& body) {
+  if (is_last_read() && write.purpose == history::Purpose::load)
+    return complete(write, Operation::Result::unknown);  // the last reads may have come before it
+  const std::string type = type_of(body);
+  const std::string written = std::string(kind_.words.write) + "_ok";
+  if (type == written) return complete(write, Operation::Result::ok);
+  complete(write, Operation::Result::failed,
+           fmt::format("answered \"{}\" with {}", kind_.words.write,
+                       type == "error" ? shown(body.value("text", Json()).dump())
+                                       : fmt::format("{}, not with {}", shown(body.dump()), written)));
+}
+
+/// Empty if nothing is wrong. Go writes an empty list as null, and leaves out a 0 if it is told to omit what
+/// is empty.
+std::string MaelstromClient::wrong_in(const Operation& read, const Json& body, const Json& result) const {
+  const bool says_nothing = read.purpose == history::Purpose::last &&
+                            history_.holdings().acknowledged() > 0 && !kind_.is_sum() &&
+                            !body.contains(kind_.words.result);
+  const bool is_readable =
+      !says_nothing && (result.is_null() || (kind_.is_sum() ? result.is_number() : result.is_array()));
+  const Json* number = &result;
+  if (is_readable && result.is_array())
+    if (const auto other = std::ranges::find_if_not(result, &Json::is_number); other != result.end())
+      number = &*other;
+  if (number->is_string()) return "with a text where a number should be";
+  return is_readable ? "" : "without saying what it holds";
+}
+
+void MaelstromClient::hear_read(const Operation& read, const Json& body) {
+  static const Json kNothing;
+  const NodeId node = read.node;
+  const bool is_error = type_of(body) == "error";
+  complete(read, is_error ? Operation::Result::failed : Operation::Result::ok,
+           is_error ? shown(body.dump()) : "");
+  Reader& reader = readers_[node];
+  if (reader.is_final) return;
+  const Json& result = body.contains(kind_.words.result) ? body[kind_.words.result] : kNothing;
+  if (const std::string wrong = wrong_in(read, body, result); is_error || !wrong.empty()) {
+    sampler_.refused(node, read.number);
+    reader.has_refused |= read.purpose == history::Purpose::last;
+    if (!is_error)
+      nodes_.blame(node, fmt::format("answered \"read\" {}: {}", wrong, shown(body.dump())),
+                   checks::kUnreadable);
+    return;
+  }
+  const Tick now = nodes_.now();
+  history::Sample sample = {.at = now,
+                            .node = node,
+                            .versions = {},
+                            .is_whole = true,
+                            .purpose = read.purpose,
+                            .asked = read.invoked,
+                            .unchanged_until = sampler_.unchanged_until(node, read.invoked, now),
+                            .follows = read.number > reader.answered_at,
+                            .is_late = read.number < reader.newest};
+  if (kind_.is_sum()) {
+    sample.sum = result.is_null() ? 0 : result.get<double>();
+    const bool is_final =
+        read.purpose == history::Purpose::last || (kind_.only_grows() && generator_.is_done());
+    sample.versions = workload::versions_in(
+        {*sample.sum, workload::has_distinct_deltas(kind_, scenario_), kind_.only_grows(), is_final},
+        history_.holdings());
+  } else {
+    sample.versions = versions_in(node, result);
+  }
+  const bool is_late = sample.is_late;
+  history_.add(std::move(sample));
+  if (is_late) return;
+  reader.newest = read.number;
+  reader.answered_at = history_.operations();
+  reader.is_final = read.purpose == history::Purpose::last;
+  sampler_.answered(node, read.number, read.invoked, history_.holdings().change().is_news);
+}
+
+std::vector<Slot> MaelstromClient::versions_in(NodeId node, const Json& list) const {
+  constexpr std::size_t kMostShown = 100;
+  std::vector<bool> is_shown(history_.holdings().versions());
+  std::vector<Slot> versions;
+  std::string wrong;
+  for (const Json& value : list) {
+    const std::optional<Slot> slot = slot_of(value, history_.holdings());
+    if (slot && !is_shown[*slot]) {
+      is_shown[*slot] = true;
+      versions.push_back(*slot);
+    } else if (wrong.empty()) {
+      wrong = value.dump().substr(0, kMostShown) + (slot ? " more than once" : ", which nobody wrote");
+    }
+  }
+  if (!wrong.empty())
+    nodes_.blame(node, "answered \"read\" with a list that has " + wrong, checks::kWrongValue);
+  return versions;
+}
+
+std::optional<Slot> slot_of(const Json& value, const history::Holdings& holdings) {
+  if (!value.is_number()) return {};
+  const auto number = value.get<double>();
+  if (number < 0 || number >= holdings.versions() || number != std::floor(number)) return {};
+  return static_cast<Slot>(number);
+}
+
+}  // namespace hearsay::harness

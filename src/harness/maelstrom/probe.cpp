@@ -1,0 +1,172 @@
+#include "harness/maelstrom/probe.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <csignal>
+#include <cstdint>
+#include <tuple>
+#include <utility>
+
+#include "harness/maelstrom/probed_cluster.hpp"
+#include "harness/time_modes.hpp"
+#include "host/errors.hpp"
+#include "host/guard.hpp"
+#include "workload/kinds.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+/// Most programs answer at once, and many never answer a request of another workload. So only a program that
+/// seems to solve nothing gets as much time as Maelstrom's clients give it.
+constexpr Duration kShortPatience = kSecond;
+constexpr Duration kLongPatience = 5 * kSecond;
+
+/// How far a program came with the requests of one workload.
+enum class Fit : std::uint8_t {
+  none,
+  prepared,    ///< it took the topology
+  written,     ///< it acknowledged a write
+  read_null,   ///< a read then had the key of the result, but no result
+  read_right,  ///< a read then had a result of the right type: the program solves the workload
+};
+
+struct Guess {
+  const workload::Kind* kind;
+  Fit fit = Fit::none;
+};
+
+/// The workloads that answers can tell apart. Of those with the same requests, only the first is here.
+std::vector<Guess> all_guesses() {
+  std::vector<Guess> all;
+  for (const workload::Kind& kind : workload::kinds()) {
+    const auto asks_the_same = [&kind](const Guess& guess) {
+      return guess.kind->words.write == kind.words.write && guess.kind->words.value == kind.words.value;
+    };
+    if (!kind.words.write.empty() && std::ranges::none_of(all, asks_the_same)) all.push_back({&kind});
+  }
+  return all;
+}
+
+/// Sends only requests of this workload. Some programs answer every request with "ok". So only a read proves
+/// what a program is.
+Fit fit_of(const workload::Kind& kind, ProbedCluster& cluster) {
+  const workload::Words& words = kind.words;
+  const NodeId nodes = cluster.nodes();
+  const bool is_prepared = words.topology && !cluster.ask(topology("grid", nodes), nodes).is_null();
+  if (cluster.ask({{"type", words.write}, {words.value, 1}}, 1).is_null())
+    return is_prepared ? Fit::prepared : Fit::none;
+  const Json read = cluster.ask({{"type", "read"}}, 1);
+  const auto result = read.find(words.result);
+  if (result == read.end()) return Fit::written;
+  if (result->is_null()) return Fit::read_null;
+  return (kind.is_sum() ? result->is_number() : result->is_array()) ? Fit::read_right : Fit::written;
+}
+
+/// The names of all workloads that the program solves. If there is none, the one with which it came furthest:
+/// a run then shows its bug. Empty if none fits at all.
+std::vector<std::string> best_of(const std::vector<Guess>& guesses) {
+  std::vector<std::string> names;
+  for (const Guess& guess : guesses)
+    if (guess.fit == Fit::read_right) names.emplace_back(guess.kind->name);
+  // "add" without a read fits sets and counters alike. Gossip Glomers has only the counter.
+  const Guess& furthest = *std::ranges::max_element(guesses, {}, [](const Guess& guess) {
+    return std::tuple(guess.fit, guess.kind->words.topology, guess.kind->is_sum());
+  });
+  if (names.empty() && furthest.fit != Fit::none) names.emplace_back(furthest.kind->name);
+  return names;
+}
+
+/// A node did not answer "init".
+struct NoStart {
+  Silence why;
+};
+
+class Probe {
+ public:
+  Probe(const Unknown& program, bool is_virtual) : program_(program), is_virtual_(is_virtual) {}
+
+  /// Throws NoStart, host::NotVirtual or host::Abandoned.
+  Found find() {
+    if (!program_.workload.empty()) {
+      ProbedCluster cluster(program_, is_virtual_, kShortPatience);
+      start(cluster);
+      return {.workloads = {program_.workload}};
+    }
+    std::vector<Guess> guesses = all_guesses();
+    for (Guess& guess : guesses) attempt(guess, kShortPatience);
+    if (std::ranges::count(guesses, Fit::read_right, &Guess::fit) == 0)
+      for (Guess& guess : guesses) attempt(guess, kLongPatience);
+    std::vector<std::string> workloads = best_of(guesses);
+    if (workloads.empty()) return {.why_not = why_none()};
+    return {.workloads = std::move(workloads)};
+  }
+
+ private:
+  struct Failure {
+    std::string workloads;
+    std::string why;
+  };
+
+  void start(ProbedCluster& cluster) const {
+    if (!cluster.start()) throw NoStart{cluster.why_silent(program_.command)};
+  }
+
+  void attempt(Guess& guess, Duration patience) {
+    ProbedCluster cluster(program_, is_virtual_, patience);
+    start(cluster);
+    guess.fit = fit_of(*guess.kind, cluster);
+    if (guess.fit != Fit::none || patience != kLongPatience) return;
+    const std::string why = cluster.why_silent("it").text;
+    if (!failures_.empty() && failures_.back().why == why)
+      failures_.back().workloads += fmt::format(" or {}", guess.kind->name);
+    else
+      failures_.push_back({std::string(guess.kind->name), why});
+  }
+
+  std::string why_none() const {
+    std::string text = fmt::format(
+        "{} speaks Maelstrom's protocol, but solves no workload that Hearsay has; others, such as echo, "
+        "unique-ids and kafka, cannot be tested",
+        program_.command);
+    for (const Failure& failure : failures_)
+      text += fmt::format("\n  as {}, {}", failure.workloads, failure.why);
+    return text;
+  }
+
+  const Unknown& program_;
+  bool is_virtual_;
+  std::vector<Failure> failures_;
+};
+
+/// Virtual time must not be what a program is refused for. So a program that does not start in it gets a
+/// second chance in real time, unless what it wrote shows its mistake.
+Found probe_in_any_time(const Unknown& program) {
+  bool started = false;
+  try {
+    return Probe(program, true).find();
+  } catch (const NoStart& no_start) {
+    if (no_start.why.is_certain) throw;
+  } catch (const host::NotVirtual&) {
+    started = true;  // the first run says why it needs real time
+  }
+  Found found = Probe(program, false).find();
+  if (!started) time_modes().needs_real(program.command, "the program did not start in virtual time");
+  return found;
+}
+
+}  // namespace
+
+Found probe(const Unknown& program) {
+  std::signal(SIGPIPE, SIG_IGN);
+  const host::NothingLeft nothing_left;
+  try {
+    return probe_in_any_time(program);
+  } catch (const NoStart& no_start) {
+    return {.why_not = no_start.why.text};
+  } catch (const host::Abandoned&) {
+    return {.interrupted = true};
+  }
+}
+
+}  // namespace hearsay::harness

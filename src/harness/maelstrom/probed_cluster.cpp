@@ -1,0 +1,168 @@
+#include "harness/maelstrom/probed_cluster.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/check.hpp"
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "harness/timeout.hpp"
+#include "host/errors.hpp"
+
+namespace hearsay::harness {
+
+ProbedCluster::ProbedCluster(const Unknown& program, bool is_virtual, Duration patience)
+    : is_interrupted_(program.is_interrupted),
+      patience_(patience),
+      cluster_({.command = program.command}, program.nodes,
+               {.randomness = is_virtual ? std::optional(Key(1, "probe")) : std::nullopt,
+                .is_abandoned = is_interrupted_}),
+      nodes_(program.nodes) {
+  for (NodeId node = 0; node < program.nodes; ++node) names_[name_of(node)] = node;
+}
+
+/// Node 0 starts alone. If the program is a server, a second one would only say that the port is taken.
+bool ProbedCluster::start() {
+  has_started_ = introduce(0, 1) && introduce(1, nodes());
+  for (Underway& message : std::exchange(early_, {})) carry(message.to, std::move(message.line));
+  return has_started_;
+}
+
+bool ProbedCluster::introduce(NodeId first, NodeId end) {
+  for (NodeId node = first; node < end; ++node) {
+    cluster_.start(node);
+    request(node, init(node, nodes()));
+  }
+  return await("init", scenario::Programs().start_within);
+}
+
+Json ProbedCluster::ask(Json body, NodeId count) {
+  for (Node& node : nodes_) node.awaits = 0;
+  for (NodeId node = 0; node < count; ++node) request(node, body);
+  return await(body["type"], patience_) ? nodes_[0].answer : Json();
+}
+
+void ProbedCluster::request(NodeId node, Json body) {
+  body["msg_id"] = nodes_[node].awaits = ++last_id_;
+  nodes_[node].symptoms.refusal.clear();
+  cluster_.send(node, line_of("c1", name_of(node), body));
+  carried_ = 0;
+}
+
+std::optional<NodeId> ProbedCluster::first_that(const std::function<bool(const Node&)>& is) const {
+  const auto found = std::ranges::find_if(nodes_, is);
+  if (found == nodes_.end()) return {};
+  return static_cast<NodeId>(found - nodes_.begin());
+}
+
+/// Returns whether all open requests got their answers. Notes the first failure.
+bool ProbedCluster::await(const std::string& type, Duration most) {
+  constexpr Duration kToListen = 3 * kSecond;  // a silent program with an open port speaks another protocol
+  const auto is_asked = [](const Node& node) { return node.awaits != 0; };
+  const auto has_ended = [](const Node& node) { return !node.symptoms.ended.empty(); };
+  const auto never_answers = [&](const Node& node) {
+    return is_asked(node) && (has_ended(node) || !node.symptoms.refusal.empty() || node.symptoms.port != 0);
+  };
+  Timeout patience(most, cluster_.now());
+  const auto work = [this] { return cluster_.is_virtual() ? 0 : cluster_.work(); };
+  Tick looks = type == "init" ? cluster_.now() + kToListen : kNever;
+  while (first_that(is_asked) && !first_that(never_answers) && !patience.is_over(cluster_.now(), work)) {
+    flow(std::min(patience.next(), looks) - cluster_.now());
+    if (cluster_.now() < looks) continue;
+    looks += kSecond;
+    nodes_[0].symptoms.port = is_asked(nodes_[0]) ? cluster_.program(0).port() : 0;
+  }
+  const std::optional<NodeId> silent = first_that(is_asked);
+  if (!silent || failed_) return !silent;
+  const NodeId node = first_that(never_answers).value_or(first_that(has_ended).value_or(*silent));
+  failed_ = {node, nodes_[node].symptoms};
+  Symptoms& symptoms = failed_->symptoms;
+  symptoms.request = type;
+  symptoms.waited = most;
+  symptoms.unfinished = cluster_.program(node).standard().untaken();
+  symptoms.log = cluster_.program(node).last_words();
+  return false;
+}
+
+/// Lets messages and nodes move for one step, of at most `most`.
+void ProbedCluster::flow(Duration most) {
+  if (is_interrupted_ && is_interrupted_()) throw host::Abandoned();
+  if (!underway_.empty()) most = std::min(most, underway_.front().arrives - cluster_.now());
+  cluster_.wait(cluster_.now() + most);
+  for (; !underway_.empty() && underway_.front().arrives <= cluster_.now(); underway_.pop_front())
+    cluster_.send(underway_.front().to, underway_.front().line);
+  cluster_.run(*this);
+}
+
+/// Drops the messages of nodes that flood each other.
+void ProbedCluster::carry(NodeId to, std::string line) {
+  const std::uint64_t count = nodes();
+  if (++carried_ > 2'000 + 20 * count * count) return;
+  underway_.push_back({cluster_.now() + kMillisecond, to, std::move(line)});
+}
+
+void ProbedCluster::wrote(NodeId node, std::string&& line) {
+  const Json message = parse(line);
+  if (!message.contains("body") || !message.value("dest", Json()).is_string())
+    return hear_nonsense(node, line);
+  const std::string to = message["dest"];
+  const Json& body = message["body"];
+  if (const auto peer = names_.find(to); peer != names_.end()) {
+    if (has_started_) return carry(peer->second, line);
+    if (body.contains("type") && body["type"] == "init_ok")
+      nodes_[node].symptoms.misdirected =
+          fmt::format(R"(its answer has "dest" {}, but must go to the "src" of the request)", quote(to));
+    if (++carried_ < 10'000) early_.push_back({0, peer->second, line});
+  } else if (!body.is_object()) {
+    hear_nonsense(node, line);
+  } else if (!Services::is_service(to)) {
+    hear_answer(node, body);
+  } else if (body.value("type", Json()).is_string()) {
+    carry(node, line_of(to, name_of(node), services_.answer(to, node, body)));
+  }
+}
+
+void ProbedCluster::hear_answer(NodeId node, const Json& body) {
+  Node& own = nodes_[node];
+  const Json id = body.value("in_reply_to", Json());
+  if (own.awaits == 0) return;
+  if (id != own.awaits) {
+    own.symptoms.misdirected =
+        fmt::format("its answer has \"in_reply_to\" {}, but the request has \"msg_id\" {}",
+                    shortened(id.dump()), own.awaits);
+  } else if (body.value("type", Json()) == "error") {
+    own.symptoms.refusal = body.value("text", body).dump();
+  } else {
+    own.answer = body;
+    own.awaits = 0;
+  }
+}
+
+void ProbedCluster::hear_nonsense(NodeId node, const std::string& line) {
+  constexpr int kMostLines = 1'000;
+  constexpr std::size_t kMostKept = 10'000;  // bytes
+  Symptoms& symptoms = nodes_[node].symptoms;
+  if (symptoms.nonsense.size() < kMostKept) symptoms.nonsense += line.substr(0, kMostKept) + '\n';
+  if (++nodes_[node].nonsense < kMostLines) return;
+  cluster_.kill(node, false);
+  symptoms.ended = "wrote many lines that are not messages, such as " + shown(line) + ",";
+}
+
+/// A program that does not flush its output writes it when it exits. Most exit when their input ends.
+Silence ProbedCluster::why_silent(std::string_view program) {
+  HEARSAY_CHECK(failed_.has_value(), "no request has failed");
+  const NodeId node = failed_->node;
+  Symptoms& symptoms = failed_->symptoms;
+  if (symptoms.port == 0 && nodes_[node].awaits != 0) {
+    cluster_.program(node).standard().close();
+    for (const Tick end = cluster_.now() + kSecond; cluster_.now() < end && cluster_.runs(node);)
+      flow(end - cluster_.now());
+    symptoms.answers_at_exit = nodes_[node].awaits == 0 && !cluster_.runs(node);
+  }
+  return explain_silence(
+      node == 0 ? std::string(program) : fmt::format("{} (node {} of {})", program, node, nodes()), symptoms);
+}
+
+}  // namespace hearsay::harness

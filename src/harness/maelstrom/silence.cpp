@@ -1,0 +1,69 @@
+#include "harness/maelstrom/silence.hpp"
+
+#include <fmt/format.h>
+
+#include <sstream>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "base/units.hpp"
+#include "harness/maelstrom/protocol.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+/// Whether some of these lines together are one message. None of them is a message by itself.
+bool has_spread_message(std::string_view lines) try {
+  const std::size_t begin = lines.starts_with('{') ? 0 : lines.find("\n{");
+  if (begin == std::string_view::npos) return false;
+  std::istringstream rest{std::string(lines.substr(begin))};
+  Json first;
+  rest >> first;
+  return first.contains("body");
+} catch (const Json::exception&) {
+  return false;
+}
+
+/// The mistake that the output shows. Empty if there is none.
+std::string mistake_in_output(const Symptoms& seen) {
+  if (has_spread_message(seen.nonsense + seen.unfinished))
+    return seen.nonsense.find('{') != std::string::npos
+               ? "it writes its JSON over several lines; each message must be one line, so do not indent it"
+               : "it wrote JSON without a newline; each message must end with one";
+  if (!seen.misdirected.empty()) return seen.misdirected;
+  if (seen.answers_at_exit)
+    return "its answer came only when its input ended; it must read line by line, and flush its output after "
+           "each message";
+  return "";
+}
+
+}  // namespace
+
+Silence explain_silence(std::string_view program, const Symptoms& seen) {
+  const std::string request = quote(seen.request);
+  const std::string log = seen.log.empty() ? "" : fmt::format("; it says: \"{}\"", printable(seen.log));
+  if (seen.port != 0)
+    return {fmt::format("{} listens on port {}: it is an HTTP or TCP server; Hearsay tests a server only in "
+                        "virtual time, and only with a description in [nodes]",
+                        program, seen.port),
+            true};
+  if (!seen.refusal.empty())
+    return {fmt::format("{} answered {} with the error {}", program, request, shortened(seen.refusal)), true};
+  const std::string mistake = mistake_in_output(seen);
+  if (!mistake.empty()) return {fmt::format("{} did not answer {}: {}", program, request, mistake), true};
+  if (!seen.ended.empty())
+    return {fmt::format("{} {} before it answered {}{}", program, seen.ended, request, log), false};
+  const std::string_view line = std::string_view(seen.nonsense).substr(0, seen.nonsense.find('\n'));
+  const std::string_view wrote = line.empty() ? std::string_view(seen.unfinished) : line;
+  std::string text =
+      fmt::format("{} did not answer {} within {}", program, request, format_duration(seen.waited));
+  if (!wrote.empty())
+    text += fmt::format(", but wrote {}, which is not JSON with \"dest\" and \"body\"", shown(wrote));
+  text += log;
+  if (wrote.empty() && seen.request == "init")
+    text += "; it must write each answer at once: does it flush its output?";
+  return {text, wrote.starts_with('{')};
+}
+
+}  // namespace hearsay::harness

@@ -1,0 +1,239 @@
+// The transport of programs that speak Maelstrom's protocol: JSON lines on standard input and output.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "base/shown.hpp"
+#include "checks/flaws.hpp"
+#include "harness/maelstrom/client.hpp"
+#include "harness/maelstrom/hints.hpp"
+#include "harness/maelstrom/links.hpp"
+#include "harness/maelstrom/service_links.hpp"
+#include "harness/transport.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+class Lines final : public Transport {
+ public:
+  explicit Lines(const Parts& parts)
+      : parts_(parts),
+        cluster_(parts.cluster),
+        history_(parts.history),
+        kind_(workload::kind_of(parts.scenario)),
+        services_(parts.scenario.seed, cluster_.nodes()),
+        client_(parts.scenario, history_, parts.generator,
+                {.now = [this] { return now(); },
+                 .send = std::bind_front(&Lines::ask, this),
+                 .last_words = [this](NodeId node) { return cluster_.log(node).last_words(); },
+                 .blame = std::bind_front(&Lines::blame, this)}),
+        links_(parts, [this](NodeId node,
+                             const std::string& line) { cluster_.send(node, with_id(line, next_id_++)); }),
+        service_links_(parts.scenario, services_,
+                       parts.inspector.is_on()
+                           ? ServiceLinks::Left(std::bind_front(&Lines::add_to_journal, this))
+                           : nullptr),
+        mistakes_(cluster_.nodes()) {}
+
+  workload::Client& client() override { return client_; }
+
+  void observe(const history::Record& record) override {
+    if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
+    const auto* change = std::get_if<history::PhaseChange>(&record);
+    if (change != nullptr && change->phase == history::Phase::load)
+      for (auto& [due, message] : std::exchange(early_, {})) links_.send(std::move(message), now());
+    for (NodeId node = 0;
+         change != nullptr && change->phase == history::Phase::end && node < cluster_.nodes(); ++node)
+      if (const std::optional<metrics::Finding> seen = services_.suspicion(node))
+        history_.add(history::Hint{node, history::Hint::About::versions, seen->text, seen->flaw});
+  }
+
+  Tick next() const override {
+    const Tick of_services = service_links_.next();
+    if (is_idle() && !early_.empty()) return std::min(early_.front().first, of_services);
+    return std::min(links_.next(), of_services == kNever ? kNever : of_services - cluster_.began());
+  }
+
+  void deliver() override {
+    if (history_.has_begun()) links_.deliver(now());
+    for (; is_idle() && !early_.empty() && early_.front().first <= now(); early_.pop_front())
+      cluster_.send(early_.front().second.to, with_id(early_.front().second.line, next_id_++));
+    service_links_.deliver(cluster_.now(), [this](const std::string& service, NodeId node, const Json& body) {
+      cluster_.send(node, line_of(service, name_of(node), body, next_id_++));
+      client_.stirred(node);
+    });
+  }
+
+  void wrote(NodeId node, std::string&& line) override {
+    if (parts_.transcript != nullptr) parts_.transcript->push_back({now(), node, line});
+    client_.spoke(node);
+    Envelope envelope = open_envelope(line, node, cluster_.nodes());
+    if (envelope.mistake) blame(node, envelope.mistake->text, envelope.mistake->flaw);
+    if (envelope.to == Envelope::To::client) {
+      add_to_journal(name_of(node), envelope.name, envelope.body, 0);
+      client_.hear(node, envelope.name, envelope.body);
+    } else if (envelope.to == Envelope::To::service) {
+      history_.add(history::Message{now(), node, kInitiator, history::Message::What::sent});
+      service_links_.send(node, std::move(envelope.name), std::move(envelope.body), cluster_.now());
+    } else if (envelope.to == Envelope::To::node) {
+      send(node, std::move(envelope), std::move(line));
+    }
+  }
+
+  void woke(NodeId node) override { client_.stirred(node); }
+
+  /// After every second answer to a client, and after every eighth other message.
+  Duration stop_at_a_write(NodeId node, std::function<bool(std::uint32_t)> one_in) override {
+    cluster_.program(node).stop_after([this, node, one_in = std::move(one_in)](std::string_view bytes) {
+      return bytes.ends_with('\n') &&
+             one_in(open_envelope(bytes, node, cluster_.nodes()).to == Envelope::To::client ? 2 : 8);
+    });
+    return 100 * kMillisecond;
+  }
+
+  void set_slow(NodeId node, faults::Slowness&, bool) override { links_.attention_changed(node, now()); }
+  Tick last_arrival() const override { return links_.last_arrival(); }
+
+  /// Nodes that answer each message with several others soon send that much. Messages to a paused node also
+  /// wait, but grow slowly.
+  const std::vector<std::uint64_t>& sent_by() const override { return sent_; }
+
+  std::optional<metrics::Finding> flood() const override {
+    constexpr std::uint64_t kMostSlowly = 2'000'000;
+    const std::uint64_t nodes = cluster_.nodes();
+    const std::uint64_t most = 1'000 * nodes + 20 * nodes * nodes * parts_.scenario.publish.versions;
+    const std::uint64_t between = parts_.ledger.messages().in_flight + early_.size();
+    const std::uint64_t on_their_way = between + service_links_.in_flight();
+    const auto seconds = static_cast<std::uint64_t>(std::max<Tick>(now(), 0) / kSecond);
+    if (on_their_way <= std::max(most, std::min(most * (1 + seconds), kMostSlowly))) return {};
+    if (2 * between > on_their_way) return flood_among_nodes(shown_count(on_their_way, "message"), sent_);
+    const auto [node, service] = service_links_.busiest();
+    return metrics::Finding{
+        .text = fmt::format("node {} floods {}: {} messages are on their way", node, service, on_their_way),
+        .flaw = checks::kFloodOfOne,
+        .node = node};
+  }
+
+  void conclude(metrics::Programs& found) const override { found.service_messages = service_links_.sent(); }
+  void stop_programs(const metrics::Programs&) override {
+    cluster_.stop(parts_.scenario.programs.stop_within);
+  }
+
+  void complete(metrics::Outcome& outcome) const override {
+    if (!cluster_.is_virtual()) outcome.lag = links_.lag();
+  }
+
+ private:
+  Tick now() const { return cluster_.run_time(); }
+  bool is_idle() const { return history_.phase().phase == history::Phase::idle; }
+
+  void take(const history::NodeChange& change) {
+    using What = history::NodeChange::What;
+    if (change.what == What::paused || change.what == What::resumed)
+      links_.attention_changed(change.node, change.at);
+    if (change.goes_down()) service_links_.forget(change.node);
+    if (change.was_up) links_.lose(change.node, change.at);
+  }
+
+  void ask(const std::string& client, NodeId node, const Json& body) {
+    add_to_journal(client, name_of(node), body, 0);
+    cluster_.send(node, line_of(client, name_of(node), body, next_id_++), type_of(body) == "read");
+  }
+
+  /// While the cluster forms, a message waits, since its receiver may need longer to start. Until time 0, no
+  /// fault or count sees it.
+  void send(NodeId from, Envelope envelope, std::string line) {
+    ++sent_[from];
+    Told told = told_by(envelope.body, from, kind_, history_.holdings());
+    history_.add(history::Message{.at = now(),
+                                  .from = from,
+                                  .to = envelope.node,
+                                  .what = history::Message::What::sent,
+                                  .told = told.versions,
+                                  .is_doubtful = told.is_doubtful,
+                                  .body = &envelope.body});
+    Links::Message message = {from, envelope.node, std::move(line), std::move(told.versions),
+                              std::move(envelope.type)};
+    if (history_.has_begun())
+      links_.send(std::move(message), now());
+    else
+      early_.emplace_back(
+          now() + latency_.of(key_.block(static_cast<std::uint32_t>(sent_[from]), from, 0, 0)[0]),
+          std::move(message));
+  }
+
+  void add_to_journal(const std::string& from, const std::string& to, const Json& body, Duration takes) {
+    if (!parts_.inspector.is_on()) return;
+    parts_.inspector.add({.from = from,
+                          .to = to,
+                          .sent = now(),
+                          .ended = now() + takes,
+                          .end = Inspector::Message::End::delivered,
+                          .type = type_of(body),
+                          .body = body.dump()});
+  }
+
+  /// Notes only the first mistake of a node. Kills a node that makes thousands of them.
+  void blame(NodeId node, const std::string& what, const metrics::Flaw& flaw) {
+    constexpr std::uint32_t kMost = 10'000;
+    if (++mistakes_[node] == kMost && !history_.has_formed())
+      throw CannotRun(fmt::format("node {} {}", node, what));
+    if (mistakes_[node] == kMost) parts_.control.kill(node, false);
+    if (mistakes_[node] == 1)
+      history_.add(metrics::Finding{.text = fmt::format("node {} {}", node, what),
+                                    .flaw = flaw,
+                                    .node = node,
+                                    .at = history_.has_begun() ? now() : 0,
+                                    .figure = std::string(checks::kCrashes)});
+  }
+
+  Parts parts_;
+  Cluster& cluster_;
+  history::History& history_;
+  const workload::Kind& kind_;
+  Services services_;
+  MaelstromClient client_;
+  Links links_;
+  ServiceLinks service_links_;  // on the clock of the cluster: nodes may ask before time 0
+  std::uint64_t next_id_ = 0;   // of a message that a node gets
+  std::deque<std::pair<Tick, Links::Message>> early_;  // before time 0, with when they are due
+  RandomDuration latency_{parts_.scenario.network.latency.value_or(DurationModel{})};
+  Key key_{parts_.scenario.seed, "early messages"};
+  std::vector<std::uint64_t> sent_ = std::vector<std::uint64_t>(cluster_.nodes());
+  std::vector<std::uint32_t> mistakes_;  // how many each node made
+};
+
+/// A timed run has no quiet time of its own: it reads on, and ends when all nodes agree.
+Pace pace_of_lines(const scenario::Scenario& scenario) {
+  const std::optional<Duration>& quiet = scenario.clients.quiet;
+  if (!workload::is_timed(workload::kind_of(scenario), scenario))
+    return {.is_watched = false, .quiet = quiet.value_or(workload::kMaelstromWaits)};
+  return {.is_watched = true,
+          .reads_may_help = true,
+          .quiet = std::max(scenario.publish.deadline, quiet.value_or(0))};
+}
+
+}  // namespace
+
+TransportKind lines() {
+  return {.world = "processes",
+          .equip = [](const scenario::Scenario&, Cluster::Options&) {},
+          .pace = pace_of_lines,
+          .make = [](const Parts& parts) -> std::unique_ptr<Transport> {
+            return std::make_unique<Lines>(parts);
+          }};
+}
+
+}  // namespace hearsay::harness

@@ -1,0 +1,30 @@
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "history/record.hpp"
+#include "metrics/outcome.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::harness {
+
+/// What one start of a cluster has shown.
+struct OneRun {
+  metrics::Outcome outcome = {};
+
+  /// If no write was acknowledged, or no read showed anything: the error, should faults not be the reason.
+  std::string why_blind = {};
+  bool do_writes_fail = false;
+
+  // A run without faults has the measurement that its purpose asks for, unless it was broken off.
+  std::optional<history::Calm> calm = {};
+  std::optional<NodeId> writers = {};
+  std::optional<history::CalmWrites> writes = {};
+};
+
+/// Runs a prepared scenario once. Throws CannotRun if its cluster does not form. Tests pass a script.
+using RunOnce = std::function<OneRun(const scenario::Scenario& scenario)>;
+
+}  // namespace hearsay::harness

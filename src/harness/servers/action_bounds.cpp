@@ -1,0 +1,130 @@
+#include "harness/servers/action_bounds.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/units.hpp"
+
+namespace hearsay::harness {
+
+using Verdict = history::BoundAction::Is;
+
+ActionBounds::ActionBounds(const Cluster& cluster, Requests& requests, history::History& history,
+                           const faults::Layer& faults, std::function<bool()> is_right)
+    : cluster_(cluster),
+      requests_(requests),
+      history_(history),
+      faults_(faults),
+      is_right_(std::move(is_right)) {}
+
+/// One step may tell an action to several nodes at once. That is no overlap. Its repetitions count as other
+/// steps only if the action has "calm".
+void ActionBounds::observe(const history::Record& record) {
+  if (!history_.has_begun()) return;
+  const auto* const change = std::get_if<history::NodeChange>(&record);
+  if (change != nullptr && change->what == history::NodeChange::What::asked) {
+    for (auto& [number, timed] : timed_)
+      timed.overlaps |= timed.by != change->by || (timed.ask->calm && timed.asked < change->at);
+    if (change->at > told_) told_before_ = std::exchange(told_, change->at);
+  } else if (change != nullptr || std::holds_alternative<history::OpenFaults>(record)) {
+    give_up("a fault acted meanwhile");
+  }
+  if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling) {
+    round_began_ = now();
+    give_up("the recovery period ended before its bound");
+  }
+  if (history::enters(record, history::Phase::end)) give_up("the run was over before its bound");
+}
+
+void ActionBounds::give_up(const std::string& why) {
+  while (!timed_.empty()) end(timed_.begin()->first, Verdict::not_judged, why);
+}
+
+/// Looking costs time, so this looks twice a second, and only between steps.
+void ActionBounds::watch_the_calm() {
+  if (!history_.watches_calm() || history_.is_waiting() || looked_ > now() - kSecond / 2) return;
+  looked_ = now();
+  if (!is_right_()) wrong_at_ = now();
+}
+
+/// Returns an empty text if an action that is told now can be judged. The beginning of a round counts as a
+/// step.
+std::string ActionBounds::why_not_judged(const scenario::Ask& ask) const {
+  const history::Disturbances& steps = history_.disturbances();
+  const Duration calm = ask.calm.value_or(scenario::kCalmBeforeAction);
+  const Tick last = std::max({round_began_, ask.calm ? told_before_ : kEver,
+                              steps.last_change([this](Fate step) { return step != faults_.acting(); })});
+  if (ask.calm > now()) return fmt::format("the run had lasted less than {}", format_duration(calm));
+  if (last == kEver) return "";
+  if (steps.has_open_window() || (ask.calm && steps.calm_since() == kNever) || last > now() - calm)
+    return fmt::format("a fault had acted less than {} before", format_duration(calm));
+  return is_right_() && !(ask.calm && wrong_at_ > now() - calm) ? "" : "the cluster had not settled";
+}
+
+Requests::Done ActionBounds::begin(NodeId node, std::string_view name, const scenario::Ask& ask,
+                                   const Cluster::Details& details) {
+  const std::uint64_t number = ++count_;
+  if (ask.within > 0) {
+    Timed timed = {node, name, &ask, details, faults_.acting(), now()};
+    timed.overlaps = std::ranges::any_of(timed_, [](const auto& each) { return each.second.overlaps; });
+    timed_.emplace(number, timed);
+    if (details.target && name != scenario::kRemove && !history_.is_up(*details.target))
+      end(number, Verdict::not_judged, "its target was down");
+    else if (std::string why = timed.overlaps ? "" : why_not_judged(ask); !why.empty())
+      end(number, Verdict::not_judged, std::move(why));
+  }
+  return [this, number](const std::string& failure) { take_answer(number, failure); };
+}
+
+/// Takes the answer to an action, or then to a request for its effect.
+void ActionBounds::take_answer(std::uint64_t number, const std::string& failure) {
+  const auto found = timed_.find(number);
+  if (found == timed_.end()) return;
+  Timed& timed = found->second;
+  if (failure.empty() && (timed.has_succeeded || !timed.ask->effect))
+    return end(number, Verdict::in_time, "");
+  if (!failure.empty() && !timed.has_succeeded) return end(number, Verdict::late, failure);
+  timed.has_succeeded = true;
+  if (!failure.empty()) timed.why = failure;
+  if (failure.empty() || now() < timed.deadline())
+    timed.next_look = std::min(now() + (failure.empty() ? 0 : timed.ask->effect->every), timed.deadline());
+}
+
+/// An answer at the deadline is in time, so the wait ends one tick later.
+Tick ActionBounds::next() const {
+  Tick next = kNever;
+  for (const auto& [number, timed] : timed_)
+    next = std::min(next, cluster_.began() + std::min(timed.next_look, timed.deadline() + 1));
+  return next;
+}
+
+void ActionBounds::work() {
+  watch_the_calm();
+  for (auto each = timed_.begin(); each != timed_.end();) {
+    auto& [number, timed] = *each++;
+    if (now() > timed.deadline()) {
+      end(number, timed.has_succeeded ? Verdict::without_effect : Verdict::late, timed.why);
+    } else if (timed.next_look <= now()) {
+      // A request may wait for the effect, or be stuck. So it stays open, and another one follows it.
+      const Duration left = timed.deadline() - now();
+      timed.next_look = left >= Requests::kTimeout ? now() + Requests::kTimeout : kNever;
+      requests_.tell("effect", *timed.ask->effect, timed.node, timed.details,
+                     std::max(left, std::min(Requests::kTimeout, timed.ask->within)),
+                     [this, own = number](const std::string& failure) { take_answer(own, failure); });
+    }
+  }
+}
+
+void ActionBounds::end(std::uint64_t number, Verdict is, std::string why) {
+  const auto timed = timed_.extract(number);
+  if (is != Verdict::in_time &&
+      history_.filter_errors().has(timed.mapped().has_succeeded ? "effect" : timed.mapped().name,
+                                   timed.mapped().node))
+    is = Verdict::not_judged;
+  history_.add(history::BoundAction{timed.mapped().asked, timed.mapped().node, timed.mapped().name, is,
+                                    std::move(why), timed.mapped().overlaps});
+}
+
+}  // namespace hearsay::harness

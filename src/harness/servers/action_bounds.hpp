@@ -1,0 +1,72 @@
+#pragma once
+
+// Times the actions that have `within`, and asks for their effects. A bound is judged only if the cluster had
+// settled, and no fault acts meanwhile. Actions that overlap on such a cluster are timed, too.
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "faults/layer.hpp"
+#include "harness/servers/requests.hpp"
+#include "history/history.hpp"
+
+namespace hearsay::harness {
+
+class ActionBounds {
+ public:
+  /// `is_right` says whether no check has a complaint now. All arguments must outlive this object.
+  ActionBounds(const Cluster& cluster, Requests& requests, history::History& history,
+               const faults::Layer& faults, std::function<bool()> is_right);
+
+  void observe(const history::Record& record);
+
+  /// The node is told the action now. Call the result when that request has ended.
+  Requests::Done begin(NodeId node, std::string_view name, const scenario::Ask& ask,
+                       const Cluster::Details& details);
+
+  /// When `work` is next needed, in the time of the cluster.
+  Tick next() const;
+  void work();
+
+  bool is_waiting() const { return !timed_.empty(); }
+
+ private:
+  struct Timed {
+    NodeId node;
+    std::string_view name;
+    const scenario::Ask* ask;
+    Cluster::Details details;
+    Fate by;
+    Tick asked;
+    bool has_succeeded = false;
+    Tick next_look = kNever;  // for its effect
+    std::string why = "no answer came";
+    bool overlaps = false;
+
+    Tick deadline() const { return asked + ask->within; }
+  };
+
+  Tick now() const { return cluster_.run_time(); }
+  std::string why_not_judged(const scenario::Ask& ask) const;
+  void give_up(const std::string& why);
+  void watch_the_calm();
+  void take_answer(std::uint64_t number, const std::string& failure);
+  void end(std::uint64_t number, history::BoundAction::Is is, std::string why);
+
+  const Cluster& cluster_;
+  Requests& requests_;
+  history::History& history_;
+  const faults::Layer& faults_;
+  std::function<bool()> is_right_;
+  std::map<std::uint64_t, Timed> timed_;
+  std::uint64_t count_ = 0;
+  Tick round_began_ = kEver;
+  Tick told_ = kEver;         // A node was last told an action at this time.
+  Tick told_before_ = kEver;  // This is the last such time before `told_`.
+  Tick looked_ = kEver;       // It last asked whether the cluster is right at this time.
+  Tick wrong_at_ = kEver;     // The last look that found it wrong came at this time.
+};
+
+}  // namespace hearsay::harness

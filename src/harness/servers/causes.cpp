@@ -1,0 +1,190 @@
+#include "harness/servers/causes.hpp"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <set>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+bool is_about_dates(std::string_view line) {
+  static const scenario::Pattern words(
+      "(?i)(certificate|x509).*(not yet valid|not valid "
+      "yet|expired)|(NotYetValid|NotValidYet|certificate_expired)");
+  return (line.find("alid") != std::string_view::npos || line.find("xpired") != std::string_view::npos) &&
+         words.is_in(line);
+}
+
+/// Libraries try paths that most machines lack.
+bool is_in_a_folder(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::is_directory(std::filesystem::path(path).parent_path(), error);
+}
+
+}  // namespace
+
+void Causes::hear(std::string_view line) {
+  doubts_certificate_ = doubts_certificate_ || is_about_dates(line);
+}
+
+std::string Causes::lacking() const {
+  std::set<std::string> all;
+  for (const host::net::Stack* stack : cluster_.stacks())
+    all.insert(stack->remarks.lacking.begin(), stack->remarks.lacking.end());
+  return all.empty() ? ""
+                     : fmt::format("the program uses what Hearsay's machines lack: {}", fmt::join(all, "; "));
+}
+
+std::vector<Causes::Shared> Causes::shared() const {
+  std::vector<Shared> all;
+  std::map<std::string, std::size_t> users;
+  for (const auto paths : {&host::net::Remarks::bound, &host::net::Remarks::written})
+    for (const host::net::Stack* stack : cluster_.stacks())
+      for (const std::string& path : stack->remarks.*paths) {
+        if (path.ends_with(".gcda")) continue;  // gcov adds the counters of all processes to one file.
+        if (scenario::is_private(cluster_.server(static_cast<NodeId>(stack->machine())), path)) continue;
+        if (const std::size_t first = users.try_emplace(path, stack->machine()).first->second;
+            first != stack->machine() && is_in_a_folder(path))
+          all.push_back({path, first, stack->machine()});
+      }
+  return all;
+}
+
+std::set<std::string> Causes::shared_folders() const {
+  std::set<std::string> folders;
+  for (const Shared& each : shared())
+    if (const std::string folder = std::filesystem::path(each.path).parent_path();
+        !scenario::is_at_or_below(std::filesystem::current_path().string(), folder) && folder != "/")
+      folders.insert(folder);
+  return folders;
+}
+
+std::string Causes::collision() const {
+  const std::vector<Shared> all = shared();
+  if (all.empty()) return "";
+  const std::set<std::string> folders = shared_folders();
+  return fmt::format(
+      "nodes {} and {} both use {}: machines share all files. Give each node its own, in its data directory "
+      "{{dir}}{}",
+      all.front().one, all.front().other, printable(all.front().path),
+      folders.empty() ? "" : fmt::format(", or with private = [{}] in [nodes]", quote(*folders.begin())));
+}
+
+std::string Causes::only_localhost() const {
+  return cluster_.nodes() > 1 && !server_.one_host && !server_.one_process &&
+                 std::ranges::all_of(cluster_.stacks(), &host::net::Stack::serves_only_localhost)
+             ? "each node listens only on 127.0.0.1, which its peers cannot reach. Let it listen on "
+               "{address} or 0.0.0.0"
+             : "";
+}
+
+/// All else that programs tried to reach has a port or a path.
+std::set<std::string> Causes::unknown_names() const {
+  std::set<std::string> all;
+  for (const host::net::Stack* stack : cluster_.stacks())
+    for (const std::string& what : stack->outside())
+      if (what.find_first_of(":/@") == std::string::npos) all.insert(what);
+  return all;
+}
+
+std::string Causes::missing_name() const {
+  const std::set<std::string> names = unknown_names();
+  return names.empty()
+             ? ""
+             : fmt::format(
+                   "no node has the name {}. \"hostname\", \"names\" or the \"name\" of a group can give it",
+                   quote(*names.begin()));
+}
+
+std::string Causes::no_private_address(const std::string& error) const {
+  static const scenario::Pattern words(
+      "(?i)no private ip|no (suitable|routable|non-loopback) .{0,20}address");
+  return cluster_.directory().address(0).is_loopback() && words.is_in(error)
+             ? "the machines have only loopback addresses. With subnet = \"10.0.0.0/24\" in [nodes], they "
+               "have private ones"
+             : "";
+}
+
+std::string Causes::busy_mount(const std::string& error) const {
+  static const scenario::Pattern words("(?i)resource busy|cross-device|EBUSY|EXDEV");
+  std::error_code failed;
+  for (NodeId node = 0; node < cluster_.nodes() && words.is_in(error); ++node)
+    for (const std::string& path : cluster_.server(node).private_paths)
+      if (!std::filesystem::is_directory(path, failed))
+        return fmt::format(
+            "this machine lacks the private path {}, so it and the real files beside it are mounts, which no "
+            "node can remove or rename. If you make that folder, only the path itself is one",
+            quote(path));
+  return "";
+}
+
+/// A port of the nodes, or one next to it, is probably that of a peer.
+std::string Causes::other_localhost() const {
+  constexpr int kNear = 20;
+  if (server_.one_host || server_.one_process || server_.container) return "";
+  for (const host::net::Stack* stack : cluster_.stacks())
+    for (const std::uint16_t port : stack->remarks.unheard)
+      if (std::abs(port - server_.port) <= kNear)
+        return fmt::format(
+            "node {} looks for a peer at port {} of localhost, but each node is a machine of its own. With "
+            "one_host = true in [nodes], they share one",
+            stack->machine(), port);
+  return "";
+}
+
+/// Under Docker, containers can reach each other through the ports that the host publishes.
+std::string Causes::address_of_host() const {
+  static const scenario::Pattern of_host(
+      R"(^(?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\.[\d.]+:|\.(?:docker|containers)\.internal\b)");
+  for (NodeId node = 0; server_.container && node < cluster_.nodes(); ++node) {
+    std::string place;
+    for (const std::uint16_t port : cluster_.stack(node).remarks.unheard)
+      if (!cluster_.stack(node).listener_at(port) &&
+          std::ranges::any_of(cluster_.stacks(), [port](const host::net::Stack* other) {
+            return other->listener_at(port).has_value();
+          }))
+        place = fmt::format("localhost:{}", port);
+    for (const std::string& each : cluster_.stack(node).outside())
+      if (of_host.is_in(each)) place = each;
+    if (!place.empty())
+      return fmt::format(
+          "{} tries to reach {}, which looks like an address of the host. Hearsay publishes no ports there. "
+          "Let the nodes announce the names of their services, and join by those",
+          cluster_.in_words({node}), printable(place));
+  }
+  return "";
+}
+
+std::string Causes::wrong_date(const std::string& error) const {
+  if (!doubts_certificate_ && !is_about_dates(error)) return "";
+  return fmt::format(
+      "a certificate is not valid on {:%F}, which the clocks of the nodes show. \"date\" in [nodes] sets "
+      "them",
+      fmt::gmtime(cluster_.date() / kSecond));
+}
+
+std::string Causes::explained(const std::string& error, bool have_talked) const {
+  std::string text;
+  for (const std::string& cause :
+       {have_talked ? "" : lacking(), wrong_date(error), collision(), other_localhost(),
+        address_of_host().empty() ? missing_name() : address_of_host(), no_private_address(error),
+        busy_mount(error)})
+    if (!cause.empty()) text += cause + ".\n";
+  text = text.empty() ? error : text + "That may be why " + error;
+  return have_talked && !lacking().empty() ? fmt::format("{}\nThis may be unrelated: {}.", text, lacking())
+                                           : text;
+}
+
+}  // namespace hearsay::harness

@@ -1,0 +1,57 @@
+#pragma once
+
+// What the machines saw that may explain why servers do not work. It comes before any blame on a pattern or a
+// log.
+
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/cluster.hpp"
+
+namespace hearsay::harness {
+
+class Causes {
+ public:
+  /// Both must outlive this object.
+  Causes(const scenario::Server& server, const Cluster& cluster) : server_(server), cluster_(cluster) {}
+
+  /// A line of any log.
+  void hear(std::string_view line);
+
+  /// The error of a run that could not be judged, with the causes that may explain it. If nodes
+  /// `have_talked`, they probably work without what the machines lack, so that comes last.
+  std::string explained(const std::string& error, bool have_talked) const;
+
+  /// Each of these is a sentence without its full stop, or empty.
+  std::string lacking() const;
+  std::string collision() const;
+  std::string only_localhost() const;
+
+  /// The folders outside of the current one in which several nodes use one path.
+  std::set<std::string> shared_folders() const;
+  /// The names that nodes looked up, and that nobody has.
+  std::set<std::string> unknown_names() const;
+
+ private:
+  struct Shared {
+    std::string path;
+    std::size_t one;
+    std::size_t other;
+  };
+
+  std::vector<Shared> shared() const;
+  std::string missing_name() const;
+  std::string no_private_address(const std::string& error) const;
+  std::string busy_mount(const std::string& error) const;
+  std::string other_localhost() const;
+  std::string address_of_host() const;
+  std::string wrong_date(const std::string& error) const;
+
+  const scenario::Server& server_;
+  const Cluster& cluster_;
+  bool doubts_certificate_ = false;
+};
+
+}  // namespace hearsay::harness

@@ -1,0 +1,409 @@
+#include "harness/servers/client.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <variant>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "base/units.hpp"
+#include "checks/flaws.hpp"
+#include "harness/servers/names.hpp"
+#include "history/dead_seeds.hpp"
+#include "host/errors.hpp"
+#include "scenario/secrets.hpp"
+
+namespace hearsay::harness {
+
+ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
+                           Inspector& inspector, const faults::Layer& faults,
+                           const std::function<bool()>& is_right)
+    : has_damage_(std::ranges::count(scenario.faults, scenario::Effect::damages, &scenario::Fault::effect) >
+                  0),
+      scenario_(scenario),
+      programs_(scenario.programs),
+      server_(programs_.server.value()),
+      cluster_(cluster),
+      history_(history),
+      requests_(cluster, inspector, std::bind_front(&ServerClient::note_filtered, this)),
+      bounds_(cluster, requests_, history, faults, is_right),
+      operator_(scenario, cluster, requests_, history, bounds_),
+      roles_(server_, cluster, requests_, history),
+      startup_(programs_, cluster, requests_, history, [this](NodeId node) {
+        history_.add(history::NodeChange{cluster_.run_time(), node, history::NodeChange::What::ready});
+        return operator_.welcome(node);
+      }) {
+  if (Versions::are_needed(scenario))
+    watchers_.push_back(&versions_.emplace(scenario, cluster, requests_, history).watcher());
+  if (server_.members) watchers_.push_back(&members_.emplace(server_, cluster, requests_, history).watcher());
+  if (server_.agree) watchers_.push_back(&statements_.emplace(cluster, requests_, history).watcher());
+  for (const auto& [name, ask] : server_.invariants)
+    watchers_.push_back(
+        &invariants_.emplace_back(name, scenario, cluster, requests_, history, is_right).watcher());
+}
+
+void ServerClient::observe(const history::Record& record) {
+  bounds_.observe(record);
+  if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
+  if (const auto* identified = std::get_if<history::Identified>(&record)) {
+    startup_.identified(identified->node);
+    if (members_) members_->identified(identified->node);
+  }
+  if (const auto* message = std::get_if<history::Message>(&record);
+      message != nullptr && message->what == history::Message::What::delivered && versions_ &&
+      versions_->watcher().last_asked(message->to) == cluster_.now())
+    versions_->stir(message->to);  // `woke` would miss it
+  if (const auto* change = std::get_if<history::PhaseChange>(&record)) {
+    if (change->phase == history::Phase::idle)
+      for (Watcher* watcher : watchers_) watcher->slow_down();
+    if (change->phase == history::Phase::wait) operator_.join_again();
+    if (change->phase == history::Phase::wait && statements_) statements_->watcher().ask_again();
+    if (change->phase == history::Phase::wait)
+      for (Invariant& invariant : invariants_) invariant.watcher().ask_again();
+    if (change->phase == history::Phase::end) add_hints();
+  }
+
+  const auto* line = std::get_if<history::LogLine>(&record);
+  if (line == nullptr) return;
+  for (NodeId node = line->node; node < cluster_.end_of_machine(line->node); ++node) {
+    startup_.hear(node, line->text);
+    requests_.hear_log(node, line->text);
+  }
+  for (Watcher* watcher : watchers_) watcher->hear(scenario::Ask::Form::log, line->node, line->text);
+}
+
+/// A read itself wakes the program, so a wake in the instant of a read does not count.
+void ServerClient::woke(NodeId first) {
+  for (NodeId node = first; versions_ && node < cluster_.end_of_machine(first); ++node)
+    if (versions_->watcher().last_asked(node) < cluster_.now()) versions_->stir(node);
+}
+
+void ServerClient::hear_wire(NodeId node, std::string_view bytes) {
+  if (versions_) versions_->watcher().hear(scenario::Ask::Form::wire, node, bytes);
+}
+
+void ServerClient::take(const history::NodeChange& change) {
+  if (change.what == history::NodeChange::What::starts) startup_.started(change.node);
+  if (change.what == history::NodeChange::What::starts && members_) members_->started(change.node);
+  if (change.what == history::NodeChange::What::ready)
+    for (Watcher* watcher : watchers_) watcher->start(change.node);
+  if (change.what == history::NodeChange::What::paused || change.what == history::NodeChange::What::resumed)
+    for (Invariant& invariant : invariants_) invariant.note_pause(change.node);
+  if (!change.goes_down()) return;
+  if (!history_.has_formed() && !change.is_supervised_exit()) refuse_start(change);
+  requests_.cancel(change.node);
+  startup_.went_down(change);
+  roles_.went_down(change.node);
+  for (Invariant& invariant : invariants_) invariant.watcher().stop(change.node);
+  if (versions_) versions_->went_down(change.node);
+  if (members_) members_->went_down(change.node);
+  if (statements_) statements_->went_down(change.node);
+}
+
+Tick ServerClient::next() const {
+  Tick next = std::min({requests_.next(), startup_.next(), operator_.next(), bounds_.next()});
+  for (const Watcher* watcher : watchers_) next = std::min(next, watcher->next());
+  for (const Invariant& invariant : invariants_) next = std::min(next, invariant.next());
+  return next == kNever ? kNever : next - cluster_.began();
+}
+
+void ServerClient::act(NodeId node, const std::string& action, std::optional<NodeId> target) {
+  for (Invariant& invariant : invariants_)
+    invariant.note_action(cluster_.server(node).actions.find(action)->second.calm);
+  operator_.act(node, action, target);
+}
+
+std::uint64_t ServerClient::work() {
+  operator_.repeat_joins();
+  if (members_ && !history_.is_any_starting())  // The name may be that of a node that is starting.
+    for (const std::string& name : members_->take_unknown_names()) startup_.identifier().look_up(name);
+  bounds_.work();
+  for (Invariant& invariant : invariants_) invariant.work();
+  for (Watcher* watcher : watchers_) watcher->act();
+  return requests_.work();
+}
+
+// ---- The cluster forms.
+
+/// What programs tried to reach outside of the cluster, as the end of a sentence. Empty: nothing.
+std::string ServerClient::outside() const {
+  std::set<std::string> all;
+  for (const host::net::Stack* stack : cluster_.stacks())
+    all.insert(stack->outside().begin(), stack->outside().end());
+  if (history_.has_formed())  // Until then, even these may explain why no cluster forms.
+    for (const std::string& known : programs_.outside) all.erase(known);
+  std::vector<std::string_view> shown(all.begin(), all.end());
+  shown.resize(std::min(shown.size(), host::net::Stack::kMostOutside));
+  return all.empty()
+             ? ""
+             : fmt::format("; programs tried to reach {} outside of the cluster, which Hearsay refused",
+                           listed(shown, "and"));
+}
+
+/// Returns a line with the command of a node, with its placeholders filled in. An image has its own command.
+std::string ServerClient::command_of(NodeId node) const {
+  constexpr std::size_t kMostShown = 1'000;
+  if (cluster_.server(node).container) return "";
+  const std::string command =
+      scenario::without_secrets(cluster_.start_of(node).command, scenario::secrets_of(scenario_));
+  return fmt::format("\nThe command of node {} was: {}", node,
+                     printable(command.substr(0, kMostShown)) + (command.size() > kMostShown ? "…" : ""));
+}
+
+void ServerClient::refuse_start(const history::NodeChange& crash) const {
+  const bool is_missing = crash.ending && crash.ending->could_not_start();
+  const std::string what = cluster_.server(crash.node).container
+                               ? "a program that the container runs is missing, or cannot be executed: "
+                               : "\"command\" in [nodes] cannot be started: ";
+  throw CannotRun(fmt::format("{}node {} {} before {}{}{}{}", is_missing ? what : "", crash.node,
+                              crash.ending ? crash.ending->words : "",
+                              crash.was_up ? "the cluster had formed" : "it was ready", outside(),
+                              cluster_.log(crash.node).tail(), command_of(crash.node)));
+}
+
+namespace {
+
+/// Nothing shows when a replica or a voter can take over, or when a recognised server without "members" has
+/// met its peers.
+Duration time_to_settle(const scenario::Server& server) {
+  for (const auto& [name, invariant] : server.invariants)
+    if (invariant.needs_any || invariant.needs_quorum) return 30 * kSecond;
+  return scenario::is_recognized(server) && server.read && !server.members ? 15 * kSecond : 0;
+}
+
+}  // namespace
+
+/// A server may close an idle subscription while Hearsay waits in vain for the members. That is no fault of
+/// `read`.
+Tick ServerClient::forms() const {
+  for (const Watcher* watcher : watchers_)
+    if (watcher->saw_an_end() && (watcher->key() == "members" || !members_ || members_->has_formed()))
+      throw CannotRun(
+          fmt::format("the answer to {} in [nodes] has ended, so it cannot be followed; to ask again and "
+                      "again, add every = \"500ms\"",
+                      quote(watcher->key())));
+  if (!startup_.is_set_up() || (members_ && !members_->has_formed())) return kNever;
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (startup_.is_awaited(node)) return kNever;  // its policy starts it again
+  Tick forms = versions_ ? versions_->may_begin() : 0;
+  for (const scenario::Server* each : scenario::servers_in(programs_))
+    if (const Duration time = time_to_settle(*each); time > 0)
+      forms = std::max(forms, startup_.all_ready_at() + time);
+  return forms;
+}
+
+std::string ServerClient::why_not_formed() const {
+  const std::string within = format_duration(programs_.start_within) + outside();
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (startup_.is_awaited(node) && history_.lives().of(node).has_joined)  // others may wait for it
+      return fmt::format("node {} was not ready within {}: {}{}{}", node, within,
+                         startup_.why_not_ready(node), startup_.lines_of(node), command_of(node));
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (const std::optional<NodeId> other = cluster_.awaited_identity(node);
+        other && startup_.is_awaited(node))
+      return fmt::format(
+          "node {0} never started, since it waits for the {{identity}} of node {1}. {2}", node, *other,
+          cluster_.server(*other).identity ? "That node waits, too" : "That node has no \"identity\"");
+  if (!startup_.is_set_up())
+    return fmt::format("\"setup\" in [nodes] did not end within {}{}", within,
+                       cluster_.log(cluster_.first()).tail());
+  if (members_ && !members_->has_formed())
+    return fmt::format("the cluster did not form within {}: {}{}", within, members_->why_apart(),
+                       command_of(cluster_.nodes() - 1));
+  return versions_.value().watcher().why_nothing("a version");
+}
+
+std::string ServerClient::why_not_back(NodeId node) const {
+  for (const std::string_view key : {"ready", "identity"})
+    if (history_.filter_errors().has(key, node)) throw CannotRun(history_.filter_errors().open_error(key));
+  return fmt::format("node {} was not ready after a restart: {}{}", node, startup_.why_not_ready(node),
+                     cluster_.log(node).last_words());
+}
+
+// ---- The end.
+
+void ServerClient::add_hints() {
+  std::vector<std::vector<NodeId>> seeds;
+  for (NodeId node = 0; history_.is_any_down() && node < cluster_.directory().size(); ++node)
+    seeds.push_back(history_.lives().of(node).started > 0 && cluster_.has_joined(node)
+                        ? seeds_of(cluster_, node)
+                        : std::vector<NodeId>());
+  for (const history::Hint& hint : history::hints_on_dead_seeds(seeds, history_)) history_.add(hint);
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (const auto& cut = cluster_.stack(node).truncation())
+      history_.add(history::Hint{
+          node, history::Hint::About::versions,
+          fmt::format("its buffer cut off datagrams: it read only {} of {} bytes", cut->read, cut->size),
+          checks::kTruncates});
+}
+
+/// How many writes were lost, if these are the first ones, all later ones arrived, and no fault took
+/// anything. Else 0.
+Slot ServerClient::lost_at_first() const {
+  const history::Holdings& holdings = history_.holdings();
+  const std::vector<NodeId> witnesses = history_.witnesses();
+  Slot lost = 0;
+  Slot arrived = 0;
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (holdings.holder(node).missed >= 0 || history_.lives().has_changes() ||
+        history_.outages().absence(node, -1, true) != nullptr)
+      return 0;
+  for (Slot slot = 0; slot < holdings.versions(); ++slot) {
+    if (!holdings.is_acknowledged(slot)) continue;
+    const bool is_lost = !holdings.lack_of(slot, witnesses).sure.empty();
+    if (is_lost && arrived > 0) return 0;
+    ++(is_lost ? lost : arrived);
+  }
+  return arrived > 0 ? lost : 0;
+}
+
+bool ServerClient::shows_own_writes() const {
+  const history::Holdings& holdings = history_.holdings();
+  for (Slot slot = 0; slot < holdings.versions(); ++slot)
+    if (const NodeId node = holdings.write(slot).node;
+        holdings.trail(slot, node).seen != kNever || !history_.duties(node).holds_versions)
+      return true;
+  return false;
+}
+
+void ServerClient::ask_all() {
+  operator_.join_again();
+  ask_again();
+}
+
+void ServerClient::ask_again() {
+  for (Watcher* watcher : watchers_)
+    if (!versions_ || has_load() || watcher != &versions_->watcher()) watcher->ask_again();
+}
+
+void ServerClient::ask_last() {
+  ask_again();
+  if (members_) startup_.identifier().ask_again();
+  if (versions_) versions_->ask_last();
+}
+
+bool ServerClient::has_last_answers() const {
+  return std::ranges::all_of(watchers_, &Watcher::is_current) && !startup_.identifier().is_asking_again() &&
+         (!versions_ || (!versions_->has_open_writes() && versions_->mute().empty())) &&
+         (!statements_ || statements_->mute().empty());
+}
+
+void ServerClient::end_last_read() {
+  using About = history::Silence::About;
+  if (versions_) {
+    for (const NodeId node : versions_->mute()) history_.add(history::Silence{node, About::versions});
+    if (versions_->has_read()) note_mute(versions_->mute(), versions_->watcher());
+  }
+  if (statements_ && statements_->why_nothing().empty())
+    note_mute(statements_->mute(), statements_->watcher());
+  if (!members_) return;
+  for (const NodeId node : members_->mute()) history_.add(history::Silence{node, About::members});
+  note_mute(members_->mute(), members_->watcher());
+}
+
+std::string ServerClient::why_blind() const {
+  const std::string why = versions_ ? versions_->why_nothing() : "";
+  return why.empty() && statements_ ? statements_->why_nothing() : why;
+}
+
+bool ServerClient::do_writes_fail() const {
+  const std::optional<scenario::Ask>& write = programs_.server.value().write;
+  return write && write->form == scenario::Ask::Form::http && history_.holdings().acknowledged() == 0 &&
+         !requests_.was_denied("write");
+}
+
+/// While a node starts, its answers may still lack what a filter needs. That gives no warning.
+void ServerClient::note_filtered(std::string_view key, NodeId node, const std::string& error) {
+  if (error.empty() && !history_.filter_errors().has(key, node)) return;
+  const history::FilterError record = {history_.has_begun() ? cluster_.run_time() : 0, node, std::string(key),
+                                       error};
+  history_.add(record);
+  if (!error.empty() && history_.has_begun() && history_.is_up(node) && told_filters_.emplace(key).second)
+    history_.add(metrics::Finding{.text = history::FilterErrors::text_of(record),
+                                  .flaw = checks::kFilterFails,
+                                  .node = node,
+                                  .request = record.request});
+}
+
+void ServerClient::note_mute(const std::vector<NodeId>& nodes, const Watcher& watcher) {
+  for (const NodeId node : nodes)
+    if (!history_.filter_errors().has(watcher.key(), node))
+      history_.add(metrics::Finding{
+          .text = fmt::format("node {} does not answer {} at the end: {}{}", node, quote(watcher.key()),
+                              watcher.failure(node).empty() ? "no answer came" : watcher.failure(node),
+                              cluster_.log(node).last_words()),
+          .flaw = checks::kReadUnanswered,
+          .node = node,
+          .at = cluster_.run_time(),
+          .figure = std::string(checks::kCrashes),
+          .scope = {{metrics::Symptom::silence}}});
+}
+
+void ServerClient::conclude(metrics::Programs& found) const {
+  operator_.conclude(found);
+  for (const Watcher* watcher : watchers_)
+    if (const std::string doubt = watcher->doubt_of_filter(); !doubt.empty())
+      found.add(checks::kWarning,
+                {.text = doubt, .flaw = checks::kFilterFails, .request = std::string(watcher->key())});
+  const auto is_never_seen = [](const metrics::Finding& each) {
+    return each.flaw.kind == checks::kNeverSeenDead.kind;
+  };
+  if (members_ && std::ranges::any_of(found.findings, is_never_seen))
+    if (const std::string doubt = members_->watcher().doubt_of_gone(); !doubt.empty())
+      found.add(checks::kWarning, {.text = doubt, .flaw = checks::kUnseenDeath});
+  if (const Slot lost = found.lacking == 0 ? 0 : lost_at_first(); lost > 0)
+    found.add(
+        checks::kWarning,
+        {.text = fmt::format("only the first {} lost, and no fault dropped anything. The cluster may not "
+                             "have formed yet: \"ready\" or \"setup\" in [nodes] can make clients wait",
+                             lost == 1 ? "write is" : fmt::format("{} writes are", lost)),
+         .flaw = checks::kNotFormed});
+  if (found.lacking > 0 && server_.read.value().every == 0 && !shows_own_writes())
+    found.add(checks::kWarning,
+              {.text = "no node shows the writes that it took itself. If the program reports only those that "
+                       "it gets from others, add own = false to \"read\" in [nodes]",
+               .flaw = checks::kOwnUnseen});
+  // A damaged datagram may have given a node that address.
+  if (const std::string text = outside(); !text.empty() && !has_damage_)
+    found.add(checks::kWarning, {.text = text.substr(2), .flaw = checks::kOutside});
+}
+
+/// No packet passes while the servers stop. So a version that shows up in a log then has waited in a buffer.
+/// A buffer that is written when it is full cuts a line in two.
+void ServerClient::stop_servers(const metrics::Programs& found) {
+  if (found.lacking == 0 || server_.read.value().form != scenario::Ask::Form::log)
+    return cluster_.stop(programs_.stop_within);
+  const auto refuse = [](NodeId node, std::string_view how) {
+    throw CannotRun(fmt::format(
+        "the log of node {} is buffered: {}. Make the server write each line at once, for example with "
+        "`stdbuf -oL` before the command, or let \"read\" use \"http\" or \"send\"",
+        node, how));
+  };
+  const history::Holdings& holdings = history_.holdings();
+  std::map<NodeId, Slot> held;
+  for (const NodeId node : history_.witnesses()) {
+    held[node] = holdings.holder(node).held;
+    const std::string_view rest = cluster_.program(node).standard().untaken();
+    const bool is_prompt =
+        rest.empty() || std::string_view(" >:$#?").find(rest.back()) != std::string_view::npos;
+    if (!is_prompt && holdings.lacks_any(node, holdings.holder(node).blind_until))
+      refuse(node, "it ends in the middle of a line");
+  }
+  struct LastLines final : Cluster::Listener {
+    explicit LastLines(Watcher& of_read) : watcher(of_read) {}
+    void logged(NodeId node, std::string_view line, bool) override {
+      watcher.hear(scenario::Ask::Form::log, node, line);
+    }
+    Watcher& watcher;
+  } last_lines(versions_.value().watcher());
+  cluster_.stop(std::max(programs_.stop_within, kSecond), last_lines);
+  for (const auto& [node, before] : held)
+    if (holdings.holder(node).held > before)
+      refuse(node, "writes showed up in it only when the server was stopped");
+}
+
+}  // namespace hearsay::harness

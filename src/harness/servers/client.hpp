@@ -1,0 +1,100 @@
+#pragma once
+
+// The client of servers. It does what the description in [nodes] says, and turns the answers into records.
+
+#include <cstdint>
+#include <list>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/servers/invariants.hpp"
+#include "harness/servers/members.hpp"
+#include "harness/servers/operator.hpp"
+#include "harness/servers/roles.hpp"
+#include "harness/servers/startup.hpp"
+#include "harness/servers/statements.hpp"
+#include "harness/servers/versions.hpp"
+#include "workload/client.hpp"
+
+namespace hearsay::harness {
+
+class ServerClient final : public workload::Client {
+ public:
+  /// The scenario must describe a server. All arguments must outlive the client. See ActionBounds for the
+  /// last two.
+  ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
+               Inspector& inspector, const faults::Layer& faults, const std::function<bool()>& is_right);
+
+  /// Bytes that the network delivered to a node.
+  void hear_wire(NodeId node, std::string_view bytes);
+
+  /// The program on the machine of a node has worked.
+  void woke(NodeId first);
+
+  /// Whether the last request to the node got no answer in time.
+  bool is_mute(NodeId node) const { return requests_.has_timed_out(node); }
+
+  /// Adds the warnings that may explain the findings.
+  void conclude(metrics::Programs& found) const;
+
+  /// Stops the servers. Throws CannotRun if versions seem to be lacking only because a log is buffered.
+  void stop_servers(const metrics::Programs& found);
+
+  void observe(const history::Record& record) override;
+  Tick forms() const override;
+  std::string why_not_formed() const override;
+  std::string why_not_back(NodeId node) const override;
+  Tick next() const override;
+  void prepare() override { startup_.act(); }
+  void invoke(const history::Operation& operation) override { versions_.value().write(operation); }
+  std::uint64_t work() override;
+  bool ask_to_leave(NodeId node) override { return operator_.ask_to_leave(node); }
+  void act(NodeId node, const std::string& action, std::optional<NodeId> target) override;
+  void ask_for(const std::string& role) override { roles_.ask(role); }
+  const Holders* holders(const std::string& role) const override { return roles_.holders(role); }
+  bool misses_a_node() const override { return members_ && !members_->mute().empty(); }
+  bool is_timing() const override { return bounds_.is_waiting(); }
+  void ask_all() override;
+  void ask_again() override;
+  void ask_last() override;
+  bool has_last_answers() const override;
+  void end_last_read() override;
+  bool is_blind() const override { return has_load() && !versions_.value().has_read(); }
+  std::string why_blind() const override;
+  bool do_writes_fail() const override;
+
+ private:
+  bool has_load() const { return versions_ && versions_->has_load(); }
+  void take(const history::NodeChange& change);
+  void refuse_start(const history::NodeChange& crash) const;
+  void note_filtered(std::string_view key, NodeId node, const std::string& error);
+  void note_mute(const std::vector<NodeId>& nodes, const Watcher& watcher);
+  void add_hints();
+  Slot lost_at_first() const;
+  bool shows_own_writes() const;
+  std::string outside() const;
+  std::string command_of(NodeId node) const;
+
+  bool has_damage_;  // Some fault damages datagrams.
+  const scenario::Scenario& scenario_;
+  const scenario::Programs& programs_;
+  const scenario::Server& server_;
+  Cluster& cluster_;
+  history::History& history_;
+  std::set<std::string> told_filters_;  // Their errors have a warning.
+  Requests requests_;
+  ActionBounds bounds_;
+  Operator operator_;
+  Roles roles_;
+  Startup startup_;
+  std::optional<Versions> versions_;
+  std::optional<Members> members_;
+  std::optional<Statements> statements_;
+  std::list<Invariant> invariants_;
+  std::vector<Watcher*> watchers_;  // of those four
+};
+
+}  // namespace hearsay::harness

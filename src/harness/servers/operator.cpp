@@ -1,0 +1,139 @@
+#include "harness/servers/operator.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/shown.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::harness {
+
+using history::NodeChange;
+
+Operator::Operator(const scenario::Scenario& scenario, Cluster& cluster, Requests& requests,
+                   history::History& history, ActionBounds& bounds)
+    : scenario_(scenario), cluster_(cluster), requests_(requests), history_(history), bounds_(bounds) {}
+
+/// A failure during a fault says nothing about the command, so it is only logged.
+void Operator::tell(std::string_view key, const scenario::Ask& ask, NodeId node,
+                    const Cluster::Details& details, Duration timeout, Requests::Done done) {
+  requests_.operate(
+      key, ask, node, details, timeout,
+      [this, key, node, done = std::move(done),
+       had_fault = history_.disturbances().has_open_window()](const std::string& failure) {
+        if (failure.empty()) {
+          failures_[key].reset();
+        } else {
+          cluster_.log(node).remark(cluster_.now(), fmt::format("({} failed: {})", shown(key), failure));
+          if (!had_fault && !history_.disturbances().has_open_window())
+            failures_.try_emplace(
+                key, metrics::Finding{
+                         .text = fmt::format("{} in [nodes] failed on node {} at {}, and never succeeded: {}",
+                                             shown(key), node, shown_time(cluster_.run_time()), failure),
+                         .flaw = checks::kCommandFails,
+                         .node = node,
+                         .at = cluster_.run_time()});
+        }
+        done(failure);
+      });
+}
+
+const scenario::Ask* Operator::join_of(NodeId node) const {
+  const scenario::Server& server = cluster_.server(node);
+  if (server.join) return &*server.join;
+  return server.is_member && server.setup && !server.setup->on_first ? &*server.setup : nullptr;
+}
+
+/// Without `join`, a node that a plain kill has wiped gets its `setup` as after any restart.
+bool Operator::welcome(NodeId node) {
+  const history::Lives::Life& life = history_.lives().of(node);
+  told_.erase(node);
+  if (join_of(node) == nullptr || !life.needs_join || (!cluster_.server(node).join && life.entered == kNever))
+    return false;
+  told_.insert(node);
+  touched_.insert(node);
+  join(node, "is told to join");
+  return true;
+}
+
+/// {first} is the first other node that is in the cluster.
+void Operator::join(NodeId node, std::string words) {
+  Cluster::Details details;
+  for (NodeId other = cluster_.nodes(); other-- > 0;)
+    if (const history::Lives::Life& life = history_.lives().of(other);
+        other != node && history_.duties(other).is_member && history_.takes_writes(other) &&
+        (!life.needs_join || life.has_trace))
+      details.first = other;
+  history_.add(NodeChange{
+      .at = cluster_.run_time(), .node = node, .what = NodeChange::What::joins, .words = std::move(words)});
+  tell(cluster_.server(node).join ? "join" : "setup", *join_of(node), node, details,
+       scenario_.programs.start_within, [this, node](const std::string& failure) {
+         if (failure.empty()) history_.add(NodeChange{cluster_.run_time(), node, NodeChange::What::joined});
+       });
+}
+
+/// A node is outside if it knows nobody, or if it was removed and somebody does not know it.
+bool Operator::is_outside(NodeId node) const {
+  NodeId others = 0;
+  NodeId known = 0;
+  NodeId knowing = 0;
+  for (NodeId other = 0; other < cluster_.nodes(); ++other) {
+    if (other == node || !history_.is_up(other) || !history_.duties(other).tells_members) continue;
+    ++others;
+    known += history_.believes_alive(node, other) ? 1U : 0U;
+    knowing += history_.believes_alive(other, node) ? 1U : 0U;
+  }
+  return others > 0 &&
+         ((touched_.contains(node) && known == 0) || (removed_.contains(node) && knowing < others));
+}
+
+void Operator::repeat_joins() {
+  constexpr Duration kBetweenLooks = 20 * kSecond;
+  if (next() > cluster_.now()) return;
+  next_look_ = cluster_.now() + kBetweenLooks;
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (const std::optional<scenario::Ask>& ask = cluster_.server(node).join;
+        ask && ask->repeats && history_.takes_writes(node) && history_.duties(node).tells_members &&
+        is_outside(node))
+      join(node, "is still outside, and is told to join");
+}
+
+void Operator::join_again() {
+  constexpr Duration kToComeBack = 5 * kSecond;
+  const auto repeats = [](const scenario::Server* each) { return each->join && each->join->repeats; };
+  if (std::ranges::any_of(scenario::servers_in(scenario_.programs), repeats))
+    next_look_ = cluster_.now() + kToComeBack;
+  for (const NodeId node : told_)
+    if (scenario_.faults.size() > 1 && history_.is_up(node) && !history_.lives().of(node).has_trace)
+      join(node, "is told again to join");
+}
+
+bool Operator::ask_to_leave(NodeId node) {
+  const std::optional<scenario::Ask>& leave = cluster_.server(node).leave;
+  if (!leave) return false;
+  tell("leave", *leave, node, {}, kNever, [this, node](const std::string& failure) {
+    if (!failure.empty()) cluster_.program(node).terminate();
+  });
+  return true;
+}
+
+void Operator::act(NodeId node, const std::string& action, std::optional<NodeId> target) {
+  const auto& [name, ask] = *cluster_.server(node).actions.find(action);
+  if (name == scenario::kRemove)
+    removed_.insert(target.value());
+  else
+    touched_.insert(node);
+  const Cluster::Details details = {.target = target};
+  tell(name, ask, node, details, std::max(scenario_.programs.start_within, 2 * ask.within),
+       bounds_.begin(node, name, ask, details));
+}
+
+void Operator::conclude(metrics::Programs& found) const {
+  const auto failed =
+      std::ranges::find_if(failures_, [](const auto& each) { return each.second.has_value(); });
+  if (failed != failures_.end()) found.add(checks::kWarning, failed->second.value());
+}
+
+}  // namespace hearsay::harness

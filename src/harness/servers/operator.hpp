@@ -1,0 +1,67 @@
+#pragma once
+
+// What an operator tells servers: to join, to leave, and the actions of the description.
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "harness/cluster.hpp"
+#include "harness/servers/action_bounds.hpp"
+#include "harness/servers/requests.hpp"
+#include "history/history.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::harness {
+
+class Operator {
+ public:
+  /// All arguments must outlive this object.
+  Operator(const scenario::Scenario& scenario, Cluster& cluster, Requests& requests,
+           history::History& history, ActionBounds& bounds);
+
+  /// Call this when a node has got ready. Returns whether it is told to join.
+  bool welcome(NodeId node);
+
+  /// The faults are over. A join that has left no trace is given again.
+  void join_again();
+
+  /// When it next looks for nodes that are still outside, in the time of the cluster; kNever: it does not.
+  Tick next() const { return history_.is_waiting() ? next_look_ : kNever; }
+
+  /// Call this after each step. Tells those nodes to join, if the description says that `join` repeats.
+  void repeat_joins();
+
+  /// Returns false if the description has no `leave`. If that fails, the node gets SIGTERM.
+  bool ask_to_leave(NodeId node);
+
+  void act(NodeId node, const std::string& action, std::optional<NodeId> target);
+
+  /// Warns of a command that has never succeeded.
+  void conclude(metrics::Programs& found) const;
+
+ private:
+  /// Null: the node joins by itself.
+  const scenario::Ask* join_of(NodeId node) const;
+  void join(NodeId node, std::string words);
+  bool is_outside(NodeId node) const;
+  void tell(std::string_view key, const scenario::Ask& ask, NodeId node, const Cluster::Details& details,
+            Duration timeout, Requests::Done done);
+
+  const scenario::Scenario& scenario_;
+  Cluster& cluster_;
+  Requests& requests_;
+  history::History& history_;
+  ActionBounds& bounds_;
+  std::set<NodeId> told_;     // to join, since they last started
+  std::set<NodeId> touched_;  // by a join or an action, which may have left them alone
+  std::set<NodeId> removed_;
+  Tick next_look_ = kNever;
+  std::map<std::string_view, std::optional<metrics::Finding>>
+      failures_;  // the first of each key; nothing: it has succeeded
+};
+
+}  // namespace hearsay::harness

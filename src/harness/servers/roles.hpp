@@ -1,0 +1,50 @@
+#pragma once
+
+// Asks servers for their roles when a fault needs them.
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/servers/requests.hpp"
+#include "history/history.hpp"
+#include "scenario/pattern.hpp"
+#include "workload/client.hpp"
+
+namespace hearsay::harness {
+
+class Roles {
+ public:
+  /// A node that needs longer to answer has no role.
+  static constexpr Duration kTimeout = kSecond;
+
+  /// All arguments must outlive this object.
+  Roles(const scenario::Server& server, const Cluster& cluster, Requests& requests,
+        const history::History& history);
+
+  /// See workload::Client.
+  void ask(const std::string& name);
+  const workload::Client::Holders* holders(const std::string& name) const;
+
+  void went_down(NodeId node);
+
+ private:
+  struct Role {
+    std::string key;
+    std::set<NodeId> awaited = {};
+    workload::Client::Holders holders = {};
+  };
+
+  std::optional<NodeId> owner_in(const scenario::Ask& ask, std::string_view answer);
+
+  std::string names_;  // as in `members`
+  const Cluster& cluster_;
+  Requests& requests_;
+  const history::History& history_;
+  std::map<std::string, Role> roles_;
+  std::map<std::string, scenario::Pattern> patterns_;
+};
+
+}  // namespace hearsay::harness

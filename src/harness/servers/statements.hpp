@@ -1,0 +1,36 @@
+#pragma once
+
+// Asks servers for `agree`. Only the end counts, so it begins when the faults are over, or an excuse may end.
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/servers/watcher.hpp"
+#include "history/history.hpp"
+
+namespace hearsay::harness {
+
+class Statements {
+ public:
+  /// All arguments must outlive this object.
+  Statements(const Cluster& cluster, Requests& requests, history::History& history);
+
+  Watcher& watcher() { return watcher_; }
+
+  void went_down(NodeId node);
+
+  /// The nodes that are up, and have not answered, or whose last answer failed.
+  std::vector<NodeId> mute() const;
+
+  /// The error if nodes have answered, but nothing fit the pattern. Empty otherwise.
+  std::string why_nothing() const;
+
+ private:
+  const history::History& history_;
+  Watcher watcher_;
+  std::set<NodeId> have_answered_;
+  bool has_found_ = false;
+};
+
+}  // namespace hearsay::harness

@@ -1,0 +1,282 @@
+// The transport of servers: each node is a machine on a virtual network, and faults see its packets.
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string_view>
+#include <variant>
+
+#include <fmt/format.h>
+
+#include "base/errors.hpp"
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "checks/flaws.hpp"
+#include "checks/judge.hpp"
+#include "checks/signature.hpp"
+#include "harness/servers/causes.hpp"
+#include "harness/servers/client.hpp"
+#include "harness/servers/names.hpp"
+#include "harness/servers/wires.hpp"
+#include "harness/transport.hpp"
+#include "host/proc.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+class Packets final : public Transport {
+ public:
+  explicit Packets(const Parts& parts)
+      : cluster_(parts.cluster),
+        holdings_(parts.history.holdings()),
+        lives_(parts.history.lives()),
+        has_no_faults_(parts.scenario.faults.empty()),
+        has_containers_(scenario::has_containers(parts.scenario.programs)),
+        causes_(parts.scenario.programs.server.value(), parts.cluster),
+        client_(parts.scenario, parts.cluster, parts.history, parts.inspector, parts.network.faults(),
+                parts.is_right),
+        wires_(parts.scenario, cluster_.stacks(), parts.network, parts.ledger, parts.events, hooks(parts)) {
+    for (host::net::Stack* stack : cluster_.stacks())
+      stack->has_route = [this, &faults = parts.network.faults(), &history = parts.history,
+                          from = static_cast<NodeId>(stack->machine())](std::size_t to) {
+        return !history.has_begun() || !faults.fails_send(from, static_cast<NodeId>(to), cluster_.run_time());
+      };
+  }
+
+  workload::Client& client() override { return client_; }
+
+  void observe(const history::Record& record) override {
+    if (const auto* change = std::get_if<history::PhaseChange>(&record);
+        change != nullptr && change->phase == history::Phase::load)
+      wires_.begin(cluster_.now());
+    if (const auto* inquiry = std::get_if<history::Inquiry>(&record);
+        inquiry != nullptr && has_containers_ && inquiry->holds == true)
+      answers_[inquiry->node].emplace(inquiry->invariant, inquiry->answer);
+    if (const auto* line = std::get_if<history::LogLine>(&record)) {
+      causes_.hear(line->text);
+      note_phrase(line->text);
+    }
+  }
+
+  Tick next() const override {
+    const Tick next = wires_.next();
+    return next == kNever ? kNever : next - cluster_.began();
+  }
+  void advance() override { wires_.advance(cluster_.now()); }
+  void deliver() override { wires_.deliver(cluster_.now()); }
+  void collect() override { wires_.collect(cluster_.now()); }
+  void woke(NodeId node) override { client_.woke(node); }
+
+  /// Servers send all the time, and seldom write to a file. So every second kill waits for a file.
+  Duration stop_at_a_write(NodeId node, std::function<bool(std::uint32_t)> one_in) override {
+    const bool only_files = one_in(2);
+    cluster_.program(node).stop_before([only_files, one_in = std::move(one_in)](bool changes_file) {
+      return changes_file ? one_in(3) : !only_files && one_in(4);
+    });
+    return 2 * kSecond;
+  }
+
+  void set_slow(NodeId node, faults::Slowness& by, bool is_slow) override {
+    wires_.set_slow(node, by, is_slow, cluster_.now());
+  }
+
+  const std::vector<std::uint64_t>& sent_by() const override { return wires_.sent_by(); }
+  std::uint64_t requests() const override { return wires_.requests(); }
+  std::uint64_t spared_packets() const override { return wires_.spared_packets(); }
+  metrics::Loss fragments() const override { return wires_.fragments(); }
+
+  std::optional<metrics::Finding> flood() const override {
+    constexpr std::uint64_t kMostMebibytes = 512;
+    if (wires_.packets_under_way() > host::net::Stack::kMostLeaving)
+      return flood_among_nodes(shown_count(wires_.packets_under_way(), "packet"), wires_.sent_by());
+    if (wires_.bytes_under_way() > kMostMebibytes << 20)
+      return flood_among_nodes(fmt::format("more than {} MiB", kMostMebibytes), wires_.sent_by());
+    return {};
+  }
+
+  std::optional<Muteness> muteness(NodeId node) const override {
+    const Tick lately = cluster_.now() - 30 * kSecond;
+    const bool ignores_input = client_.is_mute(node) || cluster_.stack(node).has_unread_input();
+    if (client_.is_mute(node) ||
+        (spoke_[node] < lately && (ignores_input || std::ranges::max(spoke_) >= lately)))
+      return Muteness{spoke_[node] - cluster_.began(), ignores_input, client_.is_mute(node)};
+    return {};
+  }
+
+  void conclude(metrics::Programs& found) const override {
+    client_.conclude(found);
+    found.phrases.insert(phrases_.begin(), phrases_.end());
+    add_traffic(found.traffic);
+    if (has_containers_) add_services(found.traffic.services);
+    if (has_no_faults_) found.traffic.seeds = seeds_of(cluster_);
+    if (checks::mistakes_in(found).empty()) return;
+    for (const std::string& cause : {causes_.lacking(), causes_.collision(), causes_.only_localhost()})
+      if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .flaw = checks::kOfMachine});
+  }
+  std::string explained(const std::string& error) const override {
+    bool have_talked = true;
+    for (NodeId node = 0; node < cluster_.nodes(); ++node) have_talked &= wires_.is_addressed(node);
+    return causes_.explained(error, have_talked);
+  }
+  void stop_programs(const metrics::Programs& found) override {
+    refuse_shared_data();
+    client_.stop_servers(found);
+  }
+
+  /// Nobody can read the packets, so versions may have travelled together. A fault on names counts lookups.
+  void complete(metrics::Outcome& outcome) const override {
+    outcome.unit = metrics::Unit::run;
+    outcome.trace_digest = wires_.digest();
+    for (metrics::Evidence& fault : outcome.faults)
+      if (const auto& hits = cluster_.name_server().hits(); hits.contains(fault.name)) {
+        fault.eligible = hits.at(fault.name).eligible;
+        fault.hit = hits.at(fault.name).hit;
+      }
+  }
+
+ private:
+  /// The first node of each group stands for all.
+  void add_traffic(metrics::Programs::Traffic& traffic) const {
+    std::set<const scenario::Server*> seen;
+    for (NodeId node = 0; node < cluster_.nodes(); ++node)
+      if (seen.insert(&cluster_.server(node)).second)
+        for (const auto& [protocol, ports] :
+             {std::pair(host::net::Protocol::udp, &traffic.udp), {host::net::Protocol::tcp, &traffic.tcp}})
+          for (const std::uint16_t port : cluster_.stack(node).ports(protocol)) ports->insert(port);
+    if (const auto& lookups = cluster_.name_server().lookups(); !lookups.empty())
+      traffic.most_named = static_cast<NodeId>(
+          std::ranges::max_element(lookups, {}, [](const auto& each) { return each.second; })->first);
+  }
+
+  void add_services(std::vector<metrics::Programs::Service>& services) const {
+    for (NodeId node = 0; node < cluster_.nodes(); ++node) {
+      const bool has_finished = lives_.of(node).has_finished;
+      auto& service = services.emplace_back(metrics::Programs::Service{
+          has_finished, !has_finished && !cluster_.runs(node), wires_.senders_to(node)});
+      if (answers_.contains(node)) service.answers = answers_.at(node);
+      if (!cluster_.runs(node)) continue;
+      service.program =
+          trimmed(host::read_small_file(fmt::format("/proc/{}/comm", cluster_.program(node).main_process())));
+      for (const auto& [protocol, ports] :
+           {std::pair(host::net::Protocol::udp, &service.udp), {host::net::Protocol::tcp, &service.tcp}})
+        for (const std::uint16_t port : cluster_.stack(node).ports(protocol)) ports->insert(port);
+    }
+  }
+
+  void note_phrase(std::string_view line) {
+    constexpr std::size_t kMostPhrases = 500;
+    if (const std::string_view phrase = checks::phrase_of(line);
+        !phrase.empty() && phrases_.size() < kMostPhrases && !phrases_.contains(phrase))
+      phrases_.emplace(phrase);
+  }
+
+  /// A node cannot know a version of another one unless some packet came.
+  void refuse_shared_data() const {
+    for (NodeId node = 0; cluster_.stacks().size() > 1 && node < holdings_.nodes(); ++node)
+      for (Slot slot = 0; !wires_.is_addressed(node) && slot < holdings_.versions(); ++slot)
+        if (holdings_.write(slot).node != node && holdings_.trail(slot, node).seen != kNever)
+          throw CannotRun(
+              fmt::format("node {} shows version {}, which was written at node {}, though no packet was ever "
+                          "sent to it. So nodes share a file or a Unix socket, where no fault can hit. Give "
+                          "each its own, in its data directory {{dir}}",
+                          node, slot + 1, holdings_.write(slot).node));
+  }
+
+  Wires::Hooks hooks(const Parts& parts) {
+    using What = history::Message::What;
+    history::History& history = parts.history;
+    Wires::Hooks hooks = {
+        .is_up = [this](NodeId node) { return cluster_.runs(node); },
+        .sent =
+            [this, &history](NodeId from, NodeId to, std::size_t bytes, bool opens, const Traffic& traffic) {
+              if (bytes > 0 && from != kInitiator) spoke_[from] = cluster_.now();
+              history.add(history::Message{.at = cluster_.run_time(),
+                                           .from = from,
+                                           .to = to,
+                                           .what = What::sent,
+                                           .bytes = bytes,
+                                           .opens = opens,
+                                           .traffic = traffic});
+            },
+        .arrived =
+            [this, &history](NodeId from, NodeId to, Fate damaged_by) {
+              history.add(history::Message{.at = cluster_.run_time(),
+                                           .from = from,
+                                           .to = to,
+                                           .what = What::delivered,
+                                           .damaged_by = damaged_by});
+            },
+        .lost =
+            [this, &history](NodeId from, NodeId to, std::size_t fault) {
+              history.add(history::Message{cluster_.run_time(), from, to, What::dropped,
+                                           static_cast<Fate>(fault + 1)});
+            },
+        .inspector = &parts.inspector,
+        .date = cluster_.date()};
+    if (scenario::form_of_read(parts.scenario) == "wire")
+      hooks.payload = [this](NodeId to, std::string_view bytes) { client_.hear_wire(to, bytes); };
+    return hooks;
+  }
+
+  Cluster& cluster_;
+  const history::Holdings& holdings_;
+  const history::Lives& lives_;
+  bool has_no_faults_;
+  bool has_containers_;
+  std::map<NodeId, std::map<std::string, std::string>> answers_;
+  Causes causes_;
+  ServerClient client_;
+  Wires wires_;
+  std::set<std::string, std::less<>> phrases_;
+  std::vector<Tick> spoke_ = std::vector<Tick>(cluster_.nodes());  // when each node last sent bytes
+};
+
+/// Runs that may go on side by side differ in one of these.
+std::string identity_of_run(const scenario::Scenario& scenario) {
+  const scenario::Programs& programs = scenario.programs;
+  std::string text =
+      fmt::format("{} {} {} {} {} {}", scenario.seed, scenario.cluster.nodes, scenario.publish.versions,
+                  scenario.publish.interval, scenario.run.length, programs.command);
+  for (const auto& [name, value] : programs.values) text += ' ' + value;
+  if (scenario::has_containers(programs)) text += programs.server->container->image;
+  for (const scenario::Fault& fault : scenario.faults) text += fmt::format(" {} {}", fault.name, fault.kind);
+  if (const scenario::Member* faults = scenario.written ? scenario.written->find("fault") : nullptr;
+      faults != nullptr && !scenario.faults.empty())
+    text += scenario::toml_lines({{*faults}});
+  if (programs.is_second_run && programs.traced.empty())
+    text += " again";  // the first run may still have its folder
+  return text;
+}
+
+/// A proxy of the real machine cannot be reached from here. Python buffers output that goes to a pipe.
+void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options) {
+  const scenario::Server& server = scenario.programs.server.value();
+  options.has_network = true;
+  options.shares_machine = server.one_process;
+  options.may_hang = true;
+  options.traps_files |= options.traps_all_writes;
+  options.environment = {"no_proxy=*", "NO_PROXY=*", "PYTHONUNBUFFERED=1"};
+  options.identity = identity_of_run(scenario);
+}
+
+/// Real servers repair slowly: some try a lost peer only every 30 s, and only by chance.
+Pace pace_of_servers(const scenario::Scenario& scenario) {
+  const Duration quiet = scenario.clients.quiet.value_or(scenario::quiet_for_bounds(scenario, 180 * kSecond));
+  return {.is_watched = true, .quiet = quiet, .stays_right = std::min(30 * kSecond, quiet / 2)};
+}
+
+}  // namespace
+
+TransportKind packets() {
+  return {.world = "servers",
+          .needs_virtual_time = "a server runs only in virtual time, so that it opens no real port",
+          .equip = equip_servers,
+          .pace = pace_of_servers,
+          .make = [](const Parts& parts) -> std::unique_ptr<Transport> {
+            return std::make_unique<Packets>(parts);
+          }};
+}
+
+}  // namespace hearsay::harness

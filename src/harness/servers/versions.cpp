@@ -1,0 +1,251 @@
+#include "harness/servers/versions.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "checks/flaws.hpp"
+
+namespace hearsay::harness {
+
+using history::Operation;
+
+Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
+                   history::History& history)
+    : scenario_(scenario),
+      cluster_(cluster),
+      has_deletes_(scenario.programs.server.value().erase.has_value()),
+      requests_(requests),
+      history_(history),
+      watcher_("read", Watcher::single(&scenario::Server::read), cluster, requests,
+               {.saw = [this](const Matches& matches) { see(matches); },
+                .wants = [this](NodeId node) { return wants_read(node); },
+                .follows = [this](NodeId node) { note_subscription(node); },
+                .keys = scenario.publish.keys}),
+      answered_(cluster.nodes(), -1) {}
+
+bool Versions::are_needed(const scenario::Scenario& scenario) {
+  const auto subscribes = [](const scenario::Server* each) {
+    return each->read && each->read->every == 0 && !each->read->text.empty();
+  };
+  return scenario::has_last_writes(scenario) ||
+         (scenario.programs.server.value().read &&
+          std::ranges::any_of(scenario::servers_in(scenario.programs), subscribes));
+}
+
+bool Versions::wants_read(NodeId node) const {
+  const history::Holdings& holdings = history_.holdings();
+  const bool is_watched = may_lose_ || history_.is_waiting() || history_.excuses().may_end() ||
+                          history_.disturbances().calm_since() != kNever;
+  return (is_watched && holdings.versions() > 0 && history_.phase().phase < history::Phase::end) ||
+         holdings.holder(node).held < holdings.versions() || answered_[node] < last_from_ ||
+         needs_first_read(node) || history_.arrivals().misses_at(node);
+}
+
+bool Versions::needs_first_read(NodeId node) const {
+  return has_load() && !history_.has_formed() && !watcher_.follows(node) &&
+         !watcher_.ask(node).takes_any_number && answered_[node] < 0 && watcher_.failure(node).empty();
+}
+
+Tick Versions::followed_from(NodeId node) const {
+  constexpr Duration kToSubscribe = 100 * kMillisecond;
+  const Tick since = watcher_.follows_since(node);
+  return since == kNever ? kNever
+                         : since + (watcher_.ask(node).text.empty() ? 0 : kToSubscribe) - cluster_.began();
+}
+
+/// A server may close an idle subscription. Without faults, that does not excuse a version that is overdue
+/// already.
+void Versions::note_subscription(NodeId node) {
+  const history::Holdings& holdings = history_.holdings();
+  const bool are_all_overdue =
+      scenario_.faults.empty() && history_.phase().phase == history::Phase::wait && holdings.versions() > 0 &&
+      holdings.write(holdings.versions() - 1).asked + scenario_.publish.deadline < cluster_.run_time();
+  if (!are_all_overdue || !history_.is_up(node) || holdings.holder(node).blind_until == kNever)
+    history_.add(history::Subscription{node, followed_from(node)});
+}
+
+Tick Versions::may_begin() const {
+  Tick latest = 0;
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (cluster_.has_joined(node) && watcher_.watches(node))
+      latest = std::max(latest, watcher_.follows(node)   ? followed_from(node)
+                                : needs_first_read(node) ? kNever
+                                                         : 0);
+  return latest;
+}
+
+// ---- Writes.
+
+void Versions::write(const Operation& operation) {
+  constexpr Duration kToSpread = 900 * kMillisecond;  // A read then often saves the next of the last writes.
+  history_.add(open_[operation.number] = operation);
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (operation.purpose == history::Purpose::after && !watcher_.follows(node))
+      watcher_.stir(node, cluster_.now() - watcher_.last_asked(node) + kToSpread);
+    else if (watcher_.is_stirred(node))
+      stir(node);
+  const scenario::Server& server = cluster_.server(operation.node);
+  if (operation.deletes && !server.erase)
+    return complete(operation.number, Operation::Result::failed, "its group has no \"delete\"");
+  requests_.tell(
+      operation.deletes ? "delete" : "write", (operation.deletes ? server.erase : server.write).value(),
+      operation.node, {.version = operation.version, .key = operation.key}, Requests::kTimeout,
+      [this, operation](const std::string& failure) {
+        const NodeId node = operation.node;
+        complete(operation.number, failure.empty() ? Operation::Result::ok : Operation::Result::failed,
+                 failure);
+        if (failure.empty()) {
+          stir(node);
+          if (watcher_.watches(node) && !watcher_.ask(node).shows_own &&
+              operation.purpose == history::Purpose::load &&
+              history_.holdings().trail(static_cast<Slot>(operation.version - 1), node).seen == kNever)
+            history_.add(history::Sample{
+                cluster_.run_time(), node, {static_cast<Slot>(operation.version - 1)}, false});
+          return;
+        }
+        cluster_.log(node).remark(
+            cluster_.now(), fmt::format("(the {} of version {} failed: {})",
+                                        operation.deletes ? "delete" : "write", operation.version, failure));
+        if (refusal_.empty() && !operation.deletes)
+          refusal_ = fmt::format("on node {}: {}{}", node, failure, cluster_.log(node).tail());
+      });
+}
+
+void Versions::complete(std::uint64_t number, Operation::Result result, const std::string& error) {
+  Operation operation = std::move(open_.extract(number).mapped());
+  operation.completed = cluster_.run_time();
+  operation.result = result;
+  operation.error = error;
+  history_.add(std::move(operation));
+}
+
+void Versions::went_down(NodeId node) {
+  watcher_.stop(node);
+  for (auto open = open_.begin(); open != open_.end();)
+    if (const Operation& operation = (open++)->second; operation.node == node)
+      complete(operation.number, Operation::Result::unknown, "");
+}
+
+// ---- Reads.
+
+void Versions::stir(NodeId node) {
+  const history::Holdings& holdings = history_.holdings();
+  if (!scenario_.clients.timed || !watcher_.watches(node) || watcher_.follows(node) ||
+      !history_.is_up(node) || history_.phase().phase >= history::Phase::read ||
+      holdings.holder(node).held >= holdings.versions())
+    return;
+  Slot youngest = holdings.versions() - 1;
+  while (youngest > 0 && holdings.trail(youngest, node).held) --youngest;
+  watcher_.stir(node, gap_of_reads(cluster_.run_time() - holdings.write(youngest).asked));
+}
+
+/// The least time between two reads of a node that lacks a version of this age. A latency is then at most 3 %
+/// too long. A large run has fewer reads, since each answer lists all versions.
+Duration Versions::gap_of_reads(Duration age) const {
+  constexpr Duration kOfNodeAndVersion = 5;
+  const auto size = static_cast<Duration>(scenario_.publish.versions * cluster_.nodes());
+  return std::max(age / 32,
+                  scenario_.clients.precision.value_or(std::max(kMillisecond, size * kOfNodeAndVersion)));
+}
+
+void Versions::see(const Matches& matches) {
+  history::Sample sample = {cluster_.run_time(), matches.node, {}, matches.is_whole};
+  std::set<Version> last_writes;
+  for (std::size_t i = 0; i < matches.found.size(); ++i) {
+    const std::string& text = matches.found[i];
+    Version version = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), version);
+    if (error == std::errc::invalid_argument || end != text.data() + text.size()) continue;
+    const std::string key = i < matches.keys.size() ? matches.keys[i] : "";
+    if (was_written(version, key))
+      sample.versions.push_back(static_cast<Slot>(version - 1));
+    else if (history_.arrivals().has(version))
+      last_writes.insert(version);
+    else if (version != 0 || error != std::errc{})  // 0 stands for "none yet"
+      note_stray(matches.node, key.empty() ? shortened(text)
+                                           : fmt::format("{} under the key {}", shortened(text), shown(key)));
+  }
+  for (const Version version : last_writes)
+    history_.add(history::Arrival{matches.node, version, cluster_.run_time()});
+  has_read_ |= !sample.versions.empty();
+  if (matches.is_whole) {
+    sample.asked = matches.asked - cluster_.began();
+    const Tick before = std::exchange(answered_[matches.node], matches.asked);
+    sample.unchanged_until = (matches.stirred == kNever ? before : matches.stirred) - cluster_.began();
+  }
+  history_.add(std::move(sample));
+}
+
+/// A group may have found more than the number of a key, such as "k3".
+bool Versions::was_written(Version version, std::string_view key) const {
+  if (version <= 0 || version > history_.holdings().versions()) return false;
+  const history::Holdings::Write& write = history_.holdings().write(static_cast<Slot>(version - 1));
+  return !write.deletes && (key.empty() || key.find(fmt::to_string(write.key)) != std::string_view::npos);
+}
+
+/// A number that nobody wrote. Each counts once, wherever it spreads.
+void Versions::note_stray(NodeId node, const std::string& number) {
+  const scenario::Ask& read = watcher_.ask(node);
+  const std::size_t most = read.takes_any_number ? 1 : 20;
+  if (!has_load() || history_.phase().phase >= history::Phase::end || strays_.size() == most ||
+      !strays_.insert(number).second)
+    return;
+  if (read.takes_any_number && scenario::is_map(scenario_) &&
+      !history_.excuses().has(history::Excuse::Cause::damage))
+    throw CannotRun(fmt::format(
+        R"("read" in [nodes] takes any number for a write, and node {} showed {}, which nobody had written. Give it a "match" or a "jq" that finds only the values of the map)",
+        node, number));
+  if (!read.takes_any_number && history_.holdings().versions() == 0 &&
+      !history_.excuses().has(history::Excuse::Cause::damage))
+    throw CannotRun(
+        fmt::format("node {} shows version {} before it was written. Either its data is left from an earlier "
+                    "run: keep that in its data directory {{dir}}. Or the pattern of \"read\" in [nodes], "
+                    "'{}', also matches other numbers",
+                    node, number, shortened(read.match)));
+  metrics::Finding finding = {
+      .text = fmt::format("node {} shows version {} at {}, which nobody wrote", node, number,
+                          shown_time(cluster_.run_time())),
+      .flaw = checks::kWrongValue,
+      .node = node,
+      .at = cluster_.run_time(),
+      .figure = std::string(checks::kCrashes),
+      .scope = {.since = answered_[node] < 0 ? kNever : answered_[node] - cluster_.began()}};
+  if (read.takes_any_number)
+    finding = {.text = fmt::format("\"read\" takes any number for a write, and node {} showed {}, which "
+                                   "nobody had written. Hearsay ignores that, but a smaller one would pass "
+                                   "for a write: give \"read\" a \"match\" that finds only writes",
+                                   node, number),
+               .flaw = checks::kStrayNumber,
+               .node = node};
+  history_.add(std::move(finding));
+}
+
+void Versions::ask_last() {
+  if (last_from_ < 0 && has_load()) last_from_ = cluster_.now();
+}
+
+std::vector<NodeId> Versions::mute() const {
+  std::vector<NodeId> nodes;
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (has_load() && history_.serves_versions(node) &&
+        (watcher_.follows(node) ? followed_from(node) == kNever : answered_[node] < last_from_))
+      nodes.push_back(node);
+  return nodes;
+}
+
+std::string Versions::why_nothing() const {
+  const bool has_none = history_.holdings().acknowledged() == 0;
+  if ((has_none || (!has_read_ && has_deletes_)) && !refusal_.empty())
+    return "no write was acknowledged: \"write\" in [nodes] failed " + refusal_;
+  const bool needs_no_message = cluster_.nodes() == 1 && !watcher_.ask(0).shows_own;
+  if (has_none || has_read_ || needs_no_message) return "";
+  return "no read showed any write: " + watcher_.why_nothing("a version that was written");
+}
+
+}  // namespace hearsay::harness

@@ -1,0 +1,283 @@
+#include "harness/servers/watcher.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "scenario/filter.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+constexpr std::size_t kMostFound = 4'096;  // bytes
+
+bool needs_requests(const scenario::Ask& ask) {
+  return ask.form != scenario::Ask::Form::log && ask.form != scenario::Ask::Form::wire;
+}
+
+/// Returns what the pattern finds besides its group "life". What that group finds goes to `life`. Unless the
+/// `other` pattern of the request has that group, too, it is an ordinary one.
+std::vector<std::string_view> names_in(const scenario::Pattern& pattern, const scenario::Pattern& other,
+                                       std::string_view text, std::string& life) {
+  const std::optional<std::size_t> place = pattern.group_named(scenario::kLife);
+  if (!place || !other.group_named(scenario::kLife)) return pattern.all_in(text);
+  std::vector<std::string_view> names;
+  for (std::vector<std::string_view>& groups : pattern.groups_in(text)) {
+    life = std::exchange(groups[*place], "").substr(0, kMostFound);
+    if (const auto name = std::ranges::find(groups, false, &std::string_view::empty); name != groups.end())
+      names.push_back(*name);
+  }
+  return names;
+}
+
+}  // namespace
+
+Watcher::Watcher(std::string_view key, const AskOf& ask_of, const Cluster& cluster, Requests& requests,
+                 Hooks hooks)
+    : key_(key),
+      cluster_(cluster),
+      requests_(requests),
+      hooks_(std::move(hooks)),
+      ways_(cluster.nodes()),
+      nodes_(cluster.nodes()) {
+  for (NodeId node = 0; node < cluster.nodes(); ++node) {
+    const scenario::Ask* const own = ask_of(cluster.server(node));
+    if (own == nullptr) continue;
+    auto way = std::ranges::find(all_ways_, own, [](const Way& each) { return &each.ask; });
+    if (way == all_ways_.end()) {
+      way = all_ways_.insert(way, Way{*own, scenario::Pattern(own->match)});
+      if (!own->gone.empty()) way->gone.emplace(own->gone);
+      if (!own->list.empty()) way->list.emplace(own->list);
+    }
+    ways_[node] = &*way;
+  }
+}
+
+void Watcher::start(NodeId node) {
+  if (!watches(node)) return;
+  if (needs_requests(ask(node)))
+    nodes_[node].due = cluster_.now();
+  else
+    follow(node, cluster_.now());
+}
+
+void Watcher::stop(NodeId node) {
+  nodes_[node] = {};
+  follow(node, kNever);
+}
+
+void Watcher::follow(NodeId node, Tick since) {
+  if (!follows(node)) return;
+  nodes_[node].since = since;
+  if (hooks_.follows) hooks_.follows(node);
+}
+
+void Watcher::hear(scenario::Ask::Form form, NodeId node, std::string_view text) {
+  while (watches(node) && form == ask(node).form && !text.empty()) {
+    std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    ask(node).jq.empty() ? take_line(node, line) : filter_line(node, line);
+  }
+}
+
+void Watcher::filter_line(NodeId node, std::string_view line) {
+  const scenario::Filtered results = scenario::filtered_line(ask(node).jq, line);
+  has_heard_ = true;
+  has_heard_json_ |= results.is_json;
+  if (!results.error.empty() && error_of_a_line_.empty())
+    error_of_a_line_ =
+        fmt::format("{}; the line is {}", printable(results.error.substr(0, 200)), shown(line));
+  for (const std::string& result : results.lines) take_line(node, result);
+}
+
+std::string Watcher::doubt_of_filter() const {
+  std::string error = error_of_a_line_;
+  for (const Way& way : all_ways_)
+    if (error.empty()) error = printable(requests_.error_of_a_line(way.ask));
+  return error.empty()
+             ? ""
+             : fmt::format("the jq filter of {} in [nodes] fails for a line: {}", quote(key_), error);
+}
+
+void Watcher::stir(NodeId node, Duration gap) {
+  Watched& watched = nodes_[node];
+  watched.stirred = std::min(watched.stirred, cluster_.now());
+  watched.sooner = std::min(watched.sooner, std::max(cluster_.now(), last_asked(node) + gap));
+}
+
+Tick Watcher::due(NodeId node) const {
+  const Tick due = nodes_[node].due == kNever ? kNever : std::min(nodes_[node].due, nodes_[node].sooner);
+  return due == kNever || follows(node) || nodes_[node].is_stale || !hooks_.wants || hooks_.wants(node)
+             ? due
+             : kNever;
+}
+
+Tick Watcher::next() const {
+  Tick next = kNever;
+  for (NodeId node = 0; node < nodes_.size(); ++node) next = std::min(next, due(node));
+  return next;
+}
+
+void Watcher::ask_again() {
+  asked_again_ = cluster_.now();
+  for (NodeId node = 0; node < nodes_.size(); ++node) {
+    Watched& watched = nodes_[node];
+    if (follows(node)) continue;
+    watched.is_stale = watched.is_open || watched.due != kNever;
+    if (watched.due != kNever) watched.due = cluster_.now();
+  }
+}
+
+bool Watcher::is_current() const { return std::ranges::none_of(nodes_, &Watched::is_stale); }
+
+void Watcher::act() {
+  for (NodeId node = 0; node < nodes_.size(); ++node)
+    if (due(node) <= cluster_.now()) request(node);
+}
+
+void Watcher::request(NodeId node) {
+  Watched& watched = nodes_[node];
+  watched.due = watched.sooner = kNever;
+  watched.is_open = true;
+  watched.windows = {};
+  watched.answer = {.node = node,
+                    .is_whole = true,
+                    .asked = cluster_.now(),
+                    .stirred = std::exchange(watched.stirred, kNever)};
+  follow(node, cluster_.now());
+  if (follows(node)) watched.failure.clear();
+  if (hooks_.answered)
+    return requests_.inquire(key_, ask(node), node, Requests::kTimeout,
+                             [this, node](const Requests::Answer& answer) {
+                               hooks_.answered(node, nodes_[node].answer.asked, answer);
+                               ended(node, "");
+                             });
+  if (ask(node).asks_each_key) return request_key(node, 1);
+  requests_.listen(
+      key_, ask(node), node, follows(node) ? kNever : Requests::kTimeout,
+      [this, node](std::string_view line) { take_line(node, line); },
+      [this, node](const std::string& failure) { ended(node, failure); });
+}
+
+/// The answers for all keys together are one whole answer.
+void Watcher::request_key(NodeId node, std::uint32_t key) {
+  nodes_[node].windows = {};
+  const auto done = [this, node, key](const std::string& failure) {
+    Matches& answer = nodes_[node].answer;
+    answer.keys.resize(answer.found.size(), std::to_string(key));
+    failure.empty() && key < hooks_.keys ? request_key(node, key + 1) : ended(node, failure);
+  };
+  requests_.listen(key_, ask(node), node, Requests::kTimeout,
+                   [this, node](std::string_view line) { take_line(node, line); }, done, {.key = key});
+}
+
+void Watcher::take_line(NodeId node, std::string_view line) {
+  const auto& [own, match, gone, list] = *ways_[node];
+  lines_.add(line);
+  const std::string_view text = nodes_[node].windows[1].add(list ? *list : match, line);
+  if (list) {
+    for (const std::vector<std::string_view>& groups : list->groups_in(text)) take_list(node, groups.front());
+    return;
+  }
+  if (own.has_keys) {
+    for (const std::vector<std::string_view>& groups : match.groups_in(text)) {
+      nodes_[node].answer.keys.emplace_back(groups.front().substr(0, kMostFound));
+      last_found_ = nodes_[node].answer.found.emplace_back(groups.back().substr(0, kMostFound));
+    }
+    return;
+  }
+  Matches change = {.node = node, .asked = cluster_.now()};
+  std::vector<std::string_view> found =
+      gone ? names_in(*gone, match, nodes_[node].windows[0].add(*gone, line), change.life)
+           : std::vector<std::string_view>();
+  change.is_gone = !found.empty();
+  saw_gone_ |= change.is_gone;
+  if (found.empty()) found = gone ? names_in(match, *gone, text, change.life) : match.all_in(text);
+  if (found.empty()) return;
+  last_found_ = found.back().substr(0, kMostFound);
+  for (const std::string_view each : found)
+    (follows(node) ? change : nodes_[node].answer).found.emplace_back(each.substr(0, kMostFound));
+  if (follows(node)) hooks_.saw(change);
+}
+
+/// A version that a later list lacks is not taken back, as in any other log.
+void Watcher::take_list(NodeId node, std::string_view list) {
+  Matches all = {.node = node, .is_whole = key_ == "members", .asked = cluster_.now()};
+  for (const std::string_view each : ways_[node]->match.all_in(list))
+    last_found_ = all.found.emplace_back(each.substr(0, kMostFound));
+  hooks_.saw(all);
+}
+
+void Watcher::ended(NodeId node, const std::string& failure) {
+  constexpr Duration kToFollowAgain = kSecond;
+  constexpr Duration kMostWhileForming = 5 * kSecond;
+  Watched& watched = nodes_[node];
+  watched.is_open = false;
+  watched.is_stale &= watched.answer.asked < asked_again_;
+  const Duration every = std::max(ask(node).every, hooks_.least_period ? hooks_.least_period(node) : 0);
+  const Duration period = has_formed_ ? every : std::min(every, kMostWhileForming);
+  watched.due = cluster_.now() + (follows(node) ? kToFollowAgain : watched.is_stale ? 0 : period);
+  follow(node, kNever);
+  watched.failure = failure;
+  if (!failure.empty()) {
+    watched.stirred = std::min(watched.stirred, watched.answer.stirred);
+    watched.sooner = kNever;
+  }
+  if (!failure.empty())
+    last_failure_ = fmt::format("{} in [nodes] failed on node {}: {}", quote(key_), node, failure);
+  else if (follows(node))
+    saw_an_end_ = true;
+  else if (hooks_.saw)
+    hooks_.saw(watched.answer);
+}
+
+std::string Watcher::doubt_of_gone() const {
+  const auto& [own, match, gone, list] = all_ways_.front();
+  if (!gone || saw_gone_) return "";
+  const std::string best = lines_.best_for(own.gone);
+  return fmt::format("the pattern \"gone\" in [nodes], '{}', has matched no line, so it may be wrong{}",
+                     shortened(own.gone), best.empty() ? "" : "; this line came closest: " + shown(best));
+}
+
+std::string Watcher::why_nothing(std::string_view wanted) const {
+  const auto& [own, match, gone, list] = all_ways_.front();
+  const std::string pattern = own.jq.empty() || last_found_.empty()
+                                  ? fmt::format("the {} of {} in [nodes], '{}',",
+                                                own.has_default_match ? "default \"match\"" : "pattern",
+                                                quote(key_), shortened(own.match))
+                                  : fmt::format("{} in [nodes]", quote(key_));
+  if (std::ranges::any_of(nodes_, [](const Watched& each) { return !each.failure.empty(); }))
+    return last_failure_;
+  if (!last_found_.empty())
+    return fmt::format("{} finds {}, which is not {}{}", pattern, shown(last_found_), wanted,
+                       own.has_default_match
+                           ? "; add \"match\", a pattern with parentheses around the part that is"
+                       : match.groups() == 0 ? "; put parentheses around the part that is"
+                                             : "");
+  if (lines_.empty() && !last_failure_.empty()) return last_failure_;
+  if (std::string doubt = doubt_of_filter(); !doubt.empty()) return doubt;
+  if (lines_.empty() && has_heard_ && !has_heard_json_)
+    return fmt::format("{} in [nodes] has a jq filter, but no line that it watches is JSON{}", quote(key_),
+                       cluster_.log(0).tail());
+  if (lines_.empty() && !own.jq.empty() && (has_heard_ || needs_requests(own)))
+    return fmt::format("the jq filter of {} in [nodes], '{}', gives nothing but null", quote(key_),
+                       shortened(own.jq));
+  if (!lines_.empty() && list)
+    return fmt::format("{} finds nothing in what '{}' picks from the log{}", pattern, shortened(own.list),
+                       lines_.closest_to(own.list));
+  if (!lines_.empty()) return pattern + " matches no line" + lines_.closest_to(own.match);
+  if (own.json)
+    return fmt::format("no answer to {} in [nodes] has anything at {}", quote(key_), shown(*own.json));
+  if (own.form == scenario::Ask::Form::wire)
+    return "no datagram and no body of an HTTP request reached any node";
+  if (own.form != scenario::Ask::Form::log && own.form != scenario::Ask::Form::input)
+    return fmt::format("all answers to {} in [nodes] are empty", quote(key_));
+  return "the log is empty: the server writes it to a file, or buffers it; `stdbuf -oL` before the command "
+         "may help";
+}
+
+}  // namespace hearsay::harness

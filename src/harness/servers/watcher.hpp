@@ -1,0 +1,152 @@
+#pragma once
+
+// Watches all nodes for one request, such as `read` or `members`. With `every`, it asks again and again, and
+// each answer is a node's whole state. Else it follows the log, the wire, or one endless answer, and each
+// line is a change.
+
+#include <array>
+#include <functional>
+#include <list>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/servers/near_lines.hpp"
+#include "harness/servers/requests.hpp"
+#include "scenario/pattern.hpp"
+
+namespace hearsay::harness {
+
+/// What the patterns found in one answer or line.
+struct Matches {
+  NodeId node = 0;
+  std::vector<std::string> found = {};
+  bool is_whole = false;
+  bool is_gone = false;                ///< `gone` found it, not `match`
+  Tick asked = 0;                      ///< on the clock of the machines
+  std::vector<std::string> keys = {};  ///< of a map: one for each of `found`, if the pattern finds them
+  std::string life = {};               ///< The group "life" of the pattern has found this.
+  Tick stirred = kNever;  ///< when `stir` was first called since the answer before; kNever: it was not
+};
+
+class Watcher {
+ public:
+  struct Hooks {
+    std::function<void(const Matches&)> saw = {};
+    std::function<bool(NodeId)> wants = {};    ///< whether a node is worth asking again; empty: it always is
+    std::function<void(NodeId)> follows = {};  ///< `follows_since` has changed; may be empty
+
+    /// In place of `saw`: the ask is a question, and this gets each answer, with the time of the question.
+    std::function<void(NodeId, Tick, const Requests::Answer&)> answered = {};
+    std::function<Duration(NodeId)> least_period = {};  ///< It may lengthen "every" for a while.
+    std::uint32_t keys = 0;  ///< A request that asks for each key of a map asks for so many.
+  };
+
+  /// The request of a node; null: it has none, and is not watched. Some node must have one.
+  using AskOf = std::function<const scenario::Ask*(const scenario::Server&)>;
+  static AskOf single(std::optional<scenario::Ask> scenario::Server::*ask) {
+    return [ask](const scenario::Server& server) { return server.*ask ? &*(server.*ask) : nullptr; };
+  }
+
+  /// All arguments must outlive the watcher. `key` names the ask in errors.
+  Watcher(std::string_view key, const AskOf& ask_of, const Cluster& cluster, Requests& requests, Hooks hooks);
+
+  std::string_view key() const { return key_; }
+  bool watches(NodeId node) const { return ways_[node] != nullptr; }
+  /// Of a node that it watches.
+  const scenario::Ask& ask(NodeId node) const { return ways_[node]->ask; }
+  bool follows(NodeId node) const { return watches(node) && ask(node).every == 0; }
+
+  /// The node is ready, or went down. Its requests are cancelled by others.
+  void start(NodeId node);
+  void stop(NodeId node);
+
+  /// A line of the node's log, or bytes that the network delivered to it.
+  void hear(scenario::Ask::Form form, NodeId node, std::string_view text);
+
+  /// What the node shows may have changed. So it is asked again, at least `gap` after the last time.
+  void stir(NodeId node, Duration gap);
+  bool is_stirred(NodeId node) const { return nodes_[node].stirred != kNever; }
+  Tick last_asked(NodeId node) const { return nodes_[node].answer.asked; }
+
+  /// When `act` next has something to ask.
+  Tick next() const;
+  void act();
+
+  /// The cluster has formed. Until then, a long period counts as a short one.
+  void slow_down() { has_formed_ = true; }
+
+  /// Asks each node at once, whatever the period. It `is_current` when all these requests have ended.
+  void ask_again();
+  bool is_current() const;
+
+  /// Since when it has followed the node without a gap; kNever: it does not now.
+  Tick follows_since(NodeId node) const { return nodes_[node].since; }
+
+  /// Why the last request to the node failed; empty: it did not.
+  const std::string& failure(NodeId node) const { return nodes_[node].failure; }
+
+  /// Whether an answer that it follows has come to a proper end.
+  bool saw_an_end() const { return saw_an_end_; }
+
+  /// The sentence of an error which says why it has found nothing useful, with lines that came close.
+  std::string why_nothing(std::string_view wanted) const;
+
+  /// A sentence which says that `gone` has never found anything. Empty if it has, or if there is no such
+  /// pattern.
+  std::string doubt_of_gone() const;
+
+  /// Returns a sentence which says that the filter has raised an error for a line. It is empty if it has not.
+  std::string doubt_of_filter() const;
+
+ private:
+  /// A request, which many nodes may share, with its patterns.
+  struct Way {
+    const scenario::Ask& ask;
+    scenario::Pattern match;
+    std::optional<scenario::Pattern> gone = {};
+    std::optional<scenario::Pattern> list = {};
+  };
+
+  struct Watched {
+    Tick due = kNever;  // of the next request; kNever: one is open, or none is needed
+    Tick since = kNever;
+    Tick stirred = kNever;
+    Tick sooner = kNever;   // when that makes the next request due
+    bool is_open = false;   // a request
+    bool is_stale = false;  // no request has begun and ended since `ask_again`
+    std::string failure = {};
+    Matches answer = {};
+    std::array<scenario::LineWindow, 2> windows = {};  // for `gone`, and for the other pattern
+  };
+
+  Tick due(NodeId node) const;
+  void follow(NodeId node, Tick since);
+  void request(NodeId node);
+  void request_key(NodeId node, std::uint32_t key);
+  void take_line(NodeId node, std::string_view line);
+  void filter_line(NodeId node, std::string_view line);
+  void take_list(NodeId node, std::string_view list);
+  void ended(NodeId node, const std::string& failure);
+
+  std::string_view key_;
+  const Cluster& cluster_;
+  Requests& requests_;
+  Hooks hooks_;
+  std::list<Way> all_ways_;       // errors are about the first
+  std::vector<const Way*> ways_;  // by node
+  std::vector<Watched> nodes_;
+  NearLines lines_;
+  std::string last_found_;
+  std::string last_failure_;
+  std::string error_of_a_line_;
+  bool has_heard_ = false;
+  bool has_heard_json_ = false;
+  Tick asked_again_ = -1;
+  bool has_formed_ = false;
+  bool saw_an_end_ = false;
+  bool saw_gone_ = false;
+};
+
+}  // namespace hearsay::harness

@@ -1,0 +1,109 @@
+#include "harness/stepper.hpp"
+
+#include <numeric>
+#include <optional>
+#include <utility>
+
+#include "base/shown.hpp"
+#include "checks/flaws.hpp"
+#include "checks/wait.hpp"
+#include "gossip/engine/finish.hpp"
+
+namespace hearsay::harness {
+namespace {
+
+engine::Progress::Stage stage_of(history::Phase phase) {
+  using history::Phase;
+  using Stage = engine::Progress::Stage;
+  if (phase < Phase::load) return Stage::start;
+  if (phase < Phase::wait) return Stage::load;
+  return phase == Phase::wait ? Stage::recovery : Stage::last_checks;
+}
+
+}  // namespace
+
+/// Call this after each step.
+void Stepper::watch() {
+  world_.found().cut_short = has_spent_budget();
+  if (limit_) end_at(*limit_);
+  if (std::optional<metrics::Finding> flood = world_.transport().flood()) {
+    note(flood->text + " at " + shown_time(now()), flood->flaw, flood->node, {metrics::Symptom::crash});
+    has_failed_ = true;
+  }
+  if (const std::size_t count = world_.found().findings.size(); std::exchange(findings_seen_, count) != count)
+    has_failed_ |= has_what_it_wants(
+        checks::judge(scenario_, world_.found().findings, world_.history().excuses().all()));
+  interrupted_ = observer_.interrupted();
+  const auto real = std::chrono::steady_clock::now();
+  if (real < next_progress_) return;
+  next_progress_ = real + std::chrono::milliseconds(100);
+  engine::Progress progress =
+      engine::progress_of(world_.ledger(), world_.history().has_begun() ? now() : 0, expected_end_);
+  progress.stage = stage_of(world_.history().phase().phase);
+  observer_.progress(progress);
+}
+
+std::optional<scenario::TrafficLimit> Stepper::traffic_limit() const {
+  if (const std::optional<std::uint64_t>& most = scenario_.clients.traffic_limit)
+    return scenario::TrafficLimit{*most, kNever, most};
+  return scenario_.programs.traffic_limit;
+}
+
+std::uint64_t Stepper::sent_since_start() {
+  const std::vector<std::uint64_t>& by_node = world_.transport().sent_by();
+  return std::accumulate(by_node.begin(), by_node.end(), std::uint64_t{0});
+}
+
+void Stepper::idle_until(Tick end) {
+  sent_before_idle_ = sent_since_start();
+  step_until(end);
+  if (scenario_.programs.is_checked)
+    world_.found()
+        .measure(checks::kIdlePackets)
+        .add(static_cast<std::int64_t>(sent_since_start() - sent_before_idle_));
+}
+
+/// The start and the phases after the end have a load of their own, so the limit does not fit them.
+void Stepper::end_at(const scenario::TrafficLimit& limit) {
+  const history::PhaseChange& phase = world_.history().phase();
+  const bool is_idle = phase.phase == history::Phase::idle;
+  const std::uint64_t sent =
+      is_idle ? sent_since_start() - sent_before_idle_ : world_.ledger().messages().sent;
+  if (is_idle ? sent <= limit.while_idle.value_or(sent)
+              : !limit.is_exceeded(sent, now()) || phase.phase >= history::Phase::end)
+    return;
+  world_.found().cut_short = true;
+  world_.found().measure(checks::kStormPackets).add(static_cast<std::int64_t>(sent));
+  world_.found().add(
+      checks::kWarning,
+      {.text = "the nodes sent " + shown_count(sent, scenario_.programs.server ? "packet" : "message") +
+               " in " +
+               (is_idle ? shown_time(now() - phase.at) + " before any write or fault" : shown_time(now())) +
+               ", so Hearsay ended the run",
+       .flaw = checks::kTrafficStorm,
+       .at = is_idle ? 0 : now()});
+}
+
+bool Stepper::has_what_it_wants(const checks::Rulings& rulings) const {
+  if (!scenario_.programs.traced.empty())
+    return std::ranges::count_if(
+               rulings.all, [](const checks::Ruling& each) { return each.finding.ending.has_value(); }) >=
+               std::ssize(scenario_.programs.traced) &&
+           std::ranges::all_of(scenario_.programs.traced,
+                               [this](const auto& each) { return each.at <= now(); });
+  return checks::has_what_it_wants(scenario_.programs.haste, observer_, rulings);
+}
+
+void Stepper::note(const std::string& text, const metrics::Flaw& flaw, NodeId node,
+                   std::vector<metrics::Symptom> symptoms) {
+  world_.history().add(
+      metrics::Finding{.text = text,
+                       .flaw = flaw,
+                       .node = node,
+                       .at = now(),
+                       .figure = std::string(checks::kCrashes),
+                       .scope = {std::move(symptoms)},
+                       .takes_out = node == kInitiator ? std::nullopt : std::optional(node)});
+}
+
+}  // namespace hearsay::harness

@@ -1,0 +1,76 @@
+#pragma once
+
+// When each node learned and forgot each version, and when it was up.
+
+#include <cstdint>
+#include <memory>
+#include <vector>
+
+#include "base/write.hpp"
+#include "history/history.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::harness {
+
+/// A node came to serve a version, no longer serves it, or changed.
+struct Happening {
+  enum class What : std::uint8_t { learns, forgets, goes_down, starts, is_ready, is_paused, resumes };
+
+  Tick at;  ///< if it learns: when a read showed that
+  What what;
+  NodeId node;
+  Slot slot = 0;
+  NodeId from = kInitiator;  ///< kInitiator: a client told it. `node`: nobody saw who did. It is a hint
+  Tick earliest = 0;         ///< the node did not serve the version before this
+  bool is_told = false;      ///< the node's first learning of a version that it has in the end
+  Fate by = kGoesOn;         ///< the fault that takes it down
+};
+
+/// What a run saw of versions.
+struct Spread {
+  std::vector<Happening> happenings = {};  ///< in order of time
+  std::vector<bool> acknowledged = {};     ///< by slot; nobody judges the other versions
+  std::vector<bool> is_unseen = {};        ///< by slot: only nodes lack it that need not show it
+  std::vector<NodeId> entries = {};        ///< by slot: the node that a client asked
+  std::vector<std::shared_ptr<const Write>> writes =
+      {};                   ///< by slot, of a map; null: it may not have happened
+  bool share_fate = false;  ///< versions travel together, so they are not independent
+};
+
+/// Adds what each version writes, and when nodes learned and forgot it. See map_timeline.cpp.
+void add_map(const history::History& history, Spread& spread);
+
+/// A read shows some changes only later: whether a node kept a version through a restart, for example. So the
+/// ledger hears of them after the run.
+class Timeline final : public history::Observer {
+ public:
+  /// Both must outlive it.
+  Timeline(const scenario::Scenario& scenario, const history::History& history);
+
+  void observe(const history::Record& record) override;
+
+  /// `findings` are those of the end of the run.
+  Spread spread(std::span<const metrics::Finding> findings) const;
+
+ private:
+  struct Node {
+    std::vector<bool> holds = {};      // by slot
+    std::vector<Slot> early = {};      // that it showed while it was starting
+    std::vector<bool> was_wiped = {};  // by slot: a read that shows only news had shown it before a wipe
+    Tick went_down = kNever;           // if no read has shown all since
+    Tick wiped = kNever;
+  };
+
+  void take(const history::Sample& sample);
+  void take(const history::NodeChange& change);
+  void learn(NodeId node, Slot slot, Tick at, Tick earliest);
+  void forget(NodeId node, Slot slot, Tick at);
+  bool is_judged(Slot slot, const std::vector<NodeId>& witnesses) const;
+
+  const scenario::Scenario& scenario_;
+  const history::History& history_;
+  std::vector<Node> nodes_;
+  std::vector<Happening> all_;
+};
+
+}  // namespace hearsay::harness

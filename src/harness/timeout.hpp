@@ -1,0 +1,41 @@
+#pragma once
+
+#include <algorithm>
+#include <functional>
+
+#include "base/time.hpp"
+
+namespace hearsay::harness {
+
+/// How long to wait for the answer of a program. A program that uses the processor is only slow, for example
+/// on a busy machine. It gets ten times as long.
+class Timeout {
+ public:
+  Timeout(Duration most, Tick now) : ends_(now + most), gives_up_(now + 10 * most) {}
+
+  /// `work` returns how much CPU time the program has used.
+  bool is_over(Tick now, const std::function<Duration()>& work) {
+    if (now >= next_look_) {
+      const Duration used = work();
+      works_ = used - used_ >= kWork;
+      used_ = used;
+      next_look_ = now + kLook;
+    }
+    return now >= gives_up_ || (now >= ends_ && !works_);
+  }
+
+  /// When `is_over` should be asked again.
+  Tick next() const { return works_ ? std::min(next_look_, gives_up_) : ends_; }
+
+ private:
+  static constexpr Duration kLook = 2 * kSecond;
+  static constexpr Duration kWork = 50 * kMillisecond;
+
+  Tick ends_;
+  Tick gives_up_;
+  Tick next_look_ = -kHour;
+  Duration used_ = 0;
+  bool works_ = true;
+};
+
+}  // namespace hearsay::harness

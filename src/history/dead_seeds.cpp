@@ -1,0 +1,96 @@
+#include "history/dead_seeds.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+namespace hearsay::history {
+namespace {
+
+class SeedChains {
+ public:
+  /// At first each node with seeds counts as stranded, since such nodes may name each other.
+  SeedChains(const std::vector<std::vector<NodeId>>& seeds, const History& history)
+      : seeds_(seeds), history_(history) {
+    for (NodeId node = 0; node < seeds.size(); ++node)
+      if (!seeds[node].empty()) stranded_.insert(node);
+    while (std::erase_if(stranded_, [this](NodeId node) { return has_a_way_in(node); }) > 0) {
+    }
+  }
+
+  std::vector<Hint> hints() const {
+    std::vector<Hint> all;
+    for (const NodeId node : stranded_)
+      if (const std::vector<NodeId> ends = ends_of_chains(node); !ends.empty() && is_apart(node))
+        all.push_back({node, Hint::About::seeds, text_of(node, ends), {}, ends});
+    return all;
+  }
+
+ private:
+  bool was_dead_for(NodeId node, NodeId seed) const {
+    const NodeChange& end = history_.lives().last_end(seed);
+    return !history_.lives().runs(seed) && end.is_killed() && !end.is_restarted &&
+           end.at <= history_.lives().of(node).started;
+  }
+
+  bool knows(NodeId node, NodeId other) const {
+    return other != node && history_.is_up(node) && history_.is_up(other) &&
+           history_.believes_alive(node, other);
+  }
+
+  /// A node must join a seed that is up, even a stranded one.
+  bool has_a_way_in(NodeId node) const {
+    for (NodeId other = 0; other < history_.nodes(); ++other)
+      if (knows(node, other) && !stranded_.contains(other)) return true;
+    return std::ranges::any_of(seeds_[node], [&](NodeId seed) {
+      return !was_dead_for(node, seed) &&
+             (!stranded_.contains(seed) || (history_.is_up(seed) && !knows(node, seed)));
+    });
+  }
+
+  /// Stranded nodes that have all met are the cluster, and need no excuse.
+  bool is_apart(NodeId node) const {
+    bool knows_any = false;
+    for (NodeId other = 0; other < history_.nodes(); ++other) {
+      if (other != node && history_.is_up(other) && history_.duties(other).is_member && !knows(node, other))
+        return true;
+      knows_any |= knows(node, other);
+    }
+    return !knows_any;
+  }
+
+  std::vector<NodeId> ends_of_chains(NodeId node) const {
+    std::set<NodeId> dead;
+    std::vector chain = {node};
+    for (std::size_t i = 0; i < chain.size(); ++i)
+      for (const NodeId seed : seeds_[chain[i]]) {
+        if (was_dead_for(chain[i], seed))
+          dead.insert(seed);
+        else if (std::ranges::count(chain, seed) == 0)
+          chain.push_back(seed);
+      }
+    return {dead.begin(), dead.end()};
+  }
+
+  std::string text_of(NodeId node, const std::vector<NodeId>& dead) const {
+    if (dead != seeds_[node])
+      return fmt::format("its seeds lead only to the dead node{} {}", dead.size() == 1 ? "" : "s",
+                         fmt::join(dead, ", "));
+    return dead.size() == 1 ? fmt::format("its only seed, node {}, is dead", dead.front())
+                            : fmt::format("its seeds, nodes {}, are dead", fmt::join(dead, ", "));
+  }
+
+  const std::vector<std::vector<NodeId>>& seeds_;
+  const History& history_;
+  std::set<NodeId> stranded_;
+};
+
+}  // namespace
+
+std::vector<Hint> hints_on_dead_seeds(const std::vector<std::vector<NodeId>>& seeds, const History& history) {
+  return SeedChains(seeds, history).hints();
+}
+
+}  // namespace hearsay::history

@@ -1,0 +1,58 @@
+#include "history/disturbances.hpp"
+
+#include <algorithm>
+
+namespace hearsay::history {
+
+void Disturbances::observe(const Record& record) {
+  has_begun_ |= enters(record, Phase::load);
+  if (const auto* change = std::get_if<NodeChange>(&record); change != nullptr && has_begun_) take(*change);
+  if (const auto* windows = std::get_if<OpenFaults>(&record)) {
+    steady_.insert(windows->steady.begin(), windows->steady.end());
+    for (const Fate step : open_) note(step, windows->at);
+    open_ = windows->faults;
+    for (const Fate step : open_) note(step, windows->at);
+  }
+  if (!enters(record, Phase::wait)) return;
+  for (const NodeId node : down_)  // No fault starts a node any more.
+    if (away_.erase(node) > 0) note(causes_[node], std::get<PhaseChange>(record).at);
+}
+
+/// A pause has a window. A change that no step has made, such as getting ready, belongs to the step before
+/// it.
+void Disturbances::take(const NodeChange& change) {
+  using What = NodeChange::What;
+  if (change.what == What::paused || change.what == What::resumed) return;
+  if (change.by != kGoesOn || change.ending) causes_[change.node] = change.by;
+  note(causes_[change.node], change.at);
+  if (change.goes_down()) down_.insert(change.node);
+  if (change.what == What::starts) down_.erase(change.node);
+  if (change.what == What::starts || change.what == What::leaves || change.comes_back || change.is_restarted)
+    away_.insert(change.node);
+  else if (change.what == What::ready || change.goes_down())
+    away_.erase(change.node);
+}
+
+void Disturbances::note(Fate step, Tick at) {
+  changed_[step] = at;
+  if (!steady_.contains(step)) last_ = at;
+}
+
+Tick Disturbances::calm_since() const {
+  return last_ != kEver && away_.empty() && std::ranges::includes(steady_, open_) ? last_ : kNever;
+}
+
+bool Disturbances::is_acting(const Which& which) const {
+  const auto is_its_doing = [&](NodeId node) { return which(causes_.at(node)); };
+  return std::ranges::any_of(open_, which) || std::ranges::any_of(away_, is_its_doing) ||
+         std::ranges::any_of(down_, is_its_doing);
+}
+
+Tick Disturbances::last_change(const Which& which) const {
+  Tick last = kEver;
+  for (const auto& [step, at] : changed_)
+    if (at > last && which(step)) last = at;
+  return last;
+}
+
+}  // namespace hearsay::history

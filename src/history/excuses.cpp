@@ -1,0 +1,200 @@
+#include "history/excuses.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+
+namespace hearsay::history {
+namespace {
+
+/// A clock stays wrong, and a dead node stays dead.
+bool awaits_its_end(const Excuse& excuse) {
+  return excuse.until == kNever && excuse.cause != Excuse::Cause::wrong_clock &&
+         excuse.cause != Excuse::Cause::death && excuse.cause != Excuse::Cause::dead_seed;
+}
+
+}  // namespace
+
+bool Excuse::explains(metrics::Symptom symptom) const {
+  using enum metrics::Symptom;
+  const auto is_among = [symptom](std::initializer_list<metrics::Symptom> all) {
+    return std::ranges::count(all, symptom) > 0;
+  };
+  switch (cause) {
+    case Cause::lost_data:
+      return is_among({failed_start, lack, order, belief, refusal, silence});
+    case Cause::outsider:
+    case Cause::dead_seed:
+      return is_among({exit, lack, order, belief, refusal, silence});
+    case Cause::failed_join:
+      return symptom == exit;
+    case Cause::damage:
+      return !is_among({crash, exit, failed_start});
+    case Cause::wrong_clock:
+      return symptom == order;
+    case Cause::failure:
+      return is_among({lack, order, refusal, silence});
+    case Cause::deadlock:
+      return is_among({lack, order, belief, refusal, silence});
+    case Cause::no_quorum:
+      return is_among({not_ready, refusal});
+    case Cause::death:
+      break;
+  }
+  return symptom == refusal;
+}
+
+Excuses::Excuses(const scenario::Scenario& scenario, const Lives& lives, const Outages& outages)
+    : lives_(lives), outages_(outages), written_(scenario.cluster.nodes, -1) {
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i)
+    if (const scenario::Fault& fault = scenario.faults[i];
+        fault.effect == scenario::Effect::skews || fault.effect == scenario::Effect::steps)
+      (scenario::is_cued(fault) ? cued_ : all_)
+          .push_back({Excuse::Cause::wrong_clock,
+                      {static_cast<Fate>(i + 1)},
+                      {},
+                      fmt::format("after {} made a clock wrong, ", quote(fault.name)),
+                      fault.window.at});
+}
+
+bool Excuses::may_end() const { return std::ranges::any_of(all_, awaits_its_end); }
+
+void Excuses::observe(const Record& record) {
+  if (const auto* message = std::get_if<Message>(&record)) return take(*message);
+  if (const auto* change = std::get_if<NodeChange>(&record)) return take(*change);
+  if (const auto* cue = std::get_if<Cue>(&record)) return take(*cue);
+  if (const auto* hint = std::get_if<Hint>(&record); hint != nullptr && !hint->seeds.empty())
+    return add_dead_seeds(*hint);
+  if (const auto* right = std::get_if<FoundRight>(&record)) return take(*right);
+  if (const auto* write = std::get_if<Operation>(&record);
+      write != nullptr && write->writes() && write->result == Operation::Result::ok)
+    written_[write->node] = write->invoked;
+  if (const auto* change = std::get_if<PhaseChange>(&record)) {
+    phase_ = change->phase;
+    if (phase_ != Phase::end) return;
+    add_lost_quorum();
+    add_deaths();
+  }
+}
+
+void Excuses::take(const Cue& cue) {
+  const auto own = std::ranges::find(cued_, std::vector{cue.fault}, &Excuse::faults);
+  if (own == cued_.end()) return;
+  all_.emplace_back(std::move(*own)).from = cue.at;
+  cued_.erase(own);
+}
+
+void Excuses::take(const Message& message) {
+  if (message.by != kGoesOn || message.damaged_by != kGoesOn) last_hit_ = message.at;
+  const auto is_its_own = [&](const Excuse& each) {
+    return each.cause == Excuse::Cause::damage && each.until == kNever &&
+           each.faults[0] == message.damaged_by;
+  };
+  if (message.damaged_by == kGoesOn || std::ranges::any_of(all_, is_its_own)) return;
+  std::set<Fate> named;
+  all_.push_back({Excuse::Cause::damage,
+                  {message.damaged_by},
+                  {},
+                  fmt::format("after {} damaged a datagram at {}, ",
+                              outages_.name_of(message.damaged_by, named), shown_time(message.at)),
+                  message.at});
+}
+
+void Excuses::take(const NodeChange& change) {
+  using What = NodeChange::What;
+  if (phase_ < Phase::load) return;
+  last_hit_ = change.at;
+  if (change.what == What::paused) ++paused_;
+  if (change.what == What::resumed && paused_ > 0) --paused_;
+  if (change.what == What::starts) add_start(change.node, change.at);
+  if (change.removes && lives_.runs(*change.removes))
+    add_outsider(*change.removes, change.by, change.at, "after its removal");
+  if (const Lives::Life& life = lives_.of(change.node); change.goes_down() && life.has_given_in)
+    all_.push_back(
+        {Excuse::Cause::failed_join, outages_.faults_that_took(change.node, life.started), change.node,
+         fmt::format(
+             "faults dropped the packets of node {} while it joined, so Hearsay starts it again after them: ",
+             change.node),
+         change.at, change.at});
+}
+
+void Excuses::add_start(NodeId node, Tick now) {
+  const NodeChange& end = lives_.last_end(node);
+  if (!end.lost.empty())
+    all_.push_back(
+        {Excuse::Cause::lost_data,
+         {end.by},
+         node,
+         fmt::format("node {} lost power at {}, and with it {}. ", node, shown_time(end.at), end.lost),
+         now});
+  if (end.moves || lives_.of(node).emptied == end.at)
+    add_outsider(node, end.by, now, end.moves ? "at a new address" : "with an empty folder");
+}
+
+void Excuses::add_outsider(NodeId node, Fate by, Tick now, const char* mark) {
+  all_.push_back({Excuse::Cause::outsider,
+                  {by},
+                  node,
+                  fmt::format("node {} {}, and stays outside: ", node, lives_.of(node).novelty),
+                  now,
+                  kNever,
+                  mark});
+}
+
+void Excuses::add_deaths() {
+  for (NodeId node = 0; node < written_.size(); ++node)
+    if (const NodeChange& end = lives_.last_end(node);
+        !lives_.runs(node) && end.is_killed() && !end.is_restarted)
+      all_.push_back(
+          {Excuse::Cause::death, {end.by}, {}, fmt::format("while node {} stays down, ", node), end.at});
+}
+
+void Excuses::add_dead_seeds(const Hint& hint) {
+  Excuse excuse = {Excuse::Cause::dead_seed,
+                   {},
+                   hint.node,
+                   fmt::format("node {} cannot join, since {}: ", hint.node, hint.text),
+                   0,
+                   kNever,
+                   "its seed is dead"};
+  for (const NodeId seed : hint.seeds) {
+    excuse.faults.push_back(lives_.last_end(seed).by);
+    excuse.from = std::max(excuse.from, lives_.last_end(seed).at);
+  }
+  all_.push_back(std::move(excuse));
+}
+
+/// A program with a consensus inside, such as Consul, then elects no leader. So the other nodes wait, too.
+void Excuses::add_lost_quorum() {
+  Excuse lost = {
+      Excuse::Cause::no_quorum, {}, {}, "half of the nodes are outside or down, and ", kNever, kNever,
+      "without a quorum"};
+  std::set<NodeId> away;
+  for (const Excuse& each : all_)
+    if (each.cause == Excuse::Cause::outsider && each.until == kNever) {
+      away.insert(each.node.value());
+      lost.from = std::min(lost.from, each.from);
+      lost.faults.push_back(each.faults.at(0));
+    }
+  if (away.empty()) return;
+  for (NodeId node = 0; node < written_.size(); ++node)
+    if (!lives_.runs(node) && lives_.last_end(node).is_killed()) away.insert(node);
+  if (2 * away.size() >= written_.size()) all_.push_back(std::move(lost));
+}
+
+/// As long as clients write, a node has shown that it is back only when it has taken a write.
+void Excuses::take(const FoundRight& right) {
+  for (Excuse& excuse : all_) {
+    const bool is_shown = phase_ >= Phase::done || !excuse.node || written_[*excuse.node] >= excuse.from;
+    if (awaits_its_end(excuse) && is_shown && paused_ == 0 &&
+        std::max(right.since, last_hit_) + kToEnd <= right.at)
+      excuse.until = right.at;
+  }
+}
+
+}  // namespace hearsay::history

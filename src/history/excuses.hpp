@@ -1,0 +1,81 @@
+#pragma once
+
+// The excuses of a run. After some faults, even a correct program may show certain findings. An excuse says
+// which ones, on which nodes, and for how long. checks/excusing.hpp applies them.
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "history/lives.hpp"
+#include "history/outages.hpp"
+#include "history/record.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::history {
+
+struct Excuse {
+  enum class Cause : std::uint8_t {
+    lost_data,    ///< a loss of power took what a node had not synced
+    outsider,     ///< a node has a new address or an empty folder, or was removed while it ran
+    failed_join,  ///< faults took the packets of a node that was joining
+    damage,       ///< a damaged datagram has arrived
+    wrong_clock,
+    death,      ///< a node is down for good
+    no_quorum,  ///< in the end, half of the nodes are outsiders or down for good
+    failure,    ///< a failure has taken a node out of the cluster. Only the judge makes these
+    deadlock,   ///< A node is blocked. This only finds the symptoms of a deadlock, and excuses nothing.
+    dead_seed,  ///< A node has started when all peers that it names were down for good.
+  };
+
+  Cause cause;
+  std::vector<Fate> faults;
+  std::optional<NodeId> node;  ///< nothing: all nodes
+  std::string text;            ///< the words before those of a finding
+  Tick from;
+  Tick until = kNever;
+  std::string mark = {};  ///< for the signature of its warnings
+
+  bool explains(metrics::Symptom symptom) const;
+};
+
+class Excuses {
+ public:
+  /// An excuse ends when the cluster has been right, and no fault has hit it, for so long.
+  static constexpr Duration kToEnd = 30 * kSecond;
+
+  /// `lives` and `outages` must outlive this object, and hear each record before it.
+  Excuses(const scenario::Scenario& scenario, const Lives& lives, const Outages& outages);
+
+  void observe(const Record& record);
+
+  const std::vector<Excuse>& all() const { return all_; }
+
+  bool has(Excuse::Cause cause) const { return std::ranges::count(all_, cause, &Excuse::cause) > 0; }
+
+  /// Whether some excuse would end if the cluster were found right.
+  bool may_end() const;
+
+ private:
+  void take(const NodeChange& change);
+  void take(const Cue& cue);
+  void take(const Message& message);
+  void take(const FoundRight& right);
+  void add_start(NodeId node, Tick now);
+  void add_outsider(NodeId node, Fate by, Tick now, const char* mark);
+  void add_deaths();
+  void add_dead_seeds(const Hint& hint);
+  void add_lost_quorum();
+
+  const Lives& lives_;
+  const Outages& outages_;
+  std::vector<Excuse> all_;
+  std::vector<Excuse> cued_;   // of faults that have not opened yet
+  std::vector<Tick> written_;  // by node: when the last write began that it acknowledged
+  NodeId paused_ = 0;
+  Tick last_hit_ = 0;
+  Phase phase_ = Phase::start;
+};
+
+}  // namespace hearsay::history

@@ -1,0 +1,115 @@
+#include "history/history.hpp"
+
+#include <fmt/format.h>
+
+#include <functional>
+#include <variant>
+
+#include "base/shown.hpp"
+#include "history/views.hpp"
+
+namespace hearsay::history {
+
+History::History(const scenario::Scenario& scenario, bool is_virtual)
+    : is_virtual_(is_virtual),
+      states_(scenario.cluster.nodes),
+      beliefs_(std::size_t{nodes()} * nodes()),
+      holdings_(nodes()),
+      outages_(nodes(), scenario::names(scenario.faults)),
+      lives_(scenario, holdings_, outages_, std::bind_front(&History::believes_alive, this)),
+      excuses_(scenario, lives_, outages_),
+      quotes_(nodes()) {
+  for (NodeId node = 0; node < nodes(); ++node)
+    duties_.push_back(scenario::duties_of(scenario.programs, node));
+  for (const scenario::Asks::value_type* action : scenario::told_actions(scenario))
+    has_calm_actions_ |= action->second.calm.has_value();
+}
+
+bool History::is_any_down() const {
+  for (NodeId node = 0; node < nodes(); ++node)
+    if (states_[node] == State::down && lives_.of(node).has_joined && !lives_.of(node).has_finished)
+      return true;
+  return false;
+}
+
+void History::add(const Record& record) {
+  if (const auto* line = std::get_if<LogLine>(&record)) {
+    last_lines_[line->node].add(line->at, line->text);
+    if (has_begun()) quotes_.add(*line);
+  }
+  if (const auto* change = std::get_if<NodeChange>(&record)) take(*change);
+  if (const auto* change = std::get_if<PhaseChange>(&record)) phase_ = *change;
+  if (const auto* round = std::get_if<Round>(&record)) {
+    is_settling_ = round->is_settling;
+    phase_.at = round->at;
+    phase_.calm_since = round->calm_since;
+  }
+  if (const auto* belief = std::get_if<Belief>(&record))
+    believe(belief->node, belief->about, belief->is_alive);
+  if (const auto* hint = std::get_if<Hint>(&record)) hints_.push_back(*hint);
+  if (const auto* operation = std::get_if<Operation>(&record))
+    operations_ = std::max(operations_, operation->number);
+  if (const auto* packet = std::get_if<Message>(&record);
+      packet != nullptr && packet->what == Message::What::delivered && has_begun() &&
+      std::max(packet->from, packet->to) < nodes())
+    delivered_[std::size_t{packet->from} * nodes() + packet->to] = packet->at;
+  arrivals_.observe(record);
+  filter_errors_.observe(record);
+  disturbances_.observe(record);
+  holdings_.observe(record);
+  entries_.observe(record);
+  outages_.observe(record);
+  lives_.observe(record);
+  excuses_.observe(record);
+  for (Observer* observer : observers_) observer->observe(record);
+}
+
+void History::take(const NodeChange& change) {
+  if (change.what == NodeChange::What::starts) states_[change.node] = State::starting;
+  if (change.what == NodeChange::What::starts && !lives_.of(change.node).has_joined) {
+    members_ += duties_[change.node].is_member ? 1U : 0U;
+    tellers_ += duties_[change.node].tells_members ? 1U : 0U;
+  }
+  if (change.what == NodeChange::What::ready) states_[change.node] = State::up;
+  if (!change.goes_down()) return;
+  states_[change.node] = State::down;
+  for (NodeId about = 0; about < nodes(); ++about) believe(change.node, about, false);
+}
+
+void History::believe(NodeId node, NodeId about, bool is_alive) {
+  if (believes_alive(node, about) == is_alive) return;
+  beliefs_[std::size_t{node} * nodes() + about] = is_alive;
+  if (!has_begun() && lives_.of(about).has_joined) is_alive ? ++believed_ : --believed_;
+}
+
+std::vector<NodeId> History::witnesses() const {
+  std::vector<NodeId> all;
+  for (NodeId node = 0; node < nodes(); ++node)
+    if (serves_versions(node) && holdings_.holder(node).blind_until != kNever) all.push_back(node);
+  return all;
+}
+
+std::vector<NodeId> History::islands_since(Tick since) const {
+  std::vector<bool> up(nodes());
+  for (NodeId node = 0; node < nodes(); ++node) up[node] = is_up(node);
+  const std::vector<bool> apart = apart_from_most(
+      up, [&](NodeId from, NodeId to) { return delivered_[std::size_t{from} * nodes() + to] >= since; });
+  std::vector<NodeId> members;
+  for (NodeId node = 0; node < nodes(); ++node)
+    if (apart[node] && duties_[node].is_member) members.push_back(node);
+  return members;
+}
+
+std::string History::logged(NodeId node, Tick from, Tick to) const {
+  const Duration late = is_virtual_ ? 0 : 20 * kMillisecond;  // real work takes time
+  const std::string line = quotes_.line(node, from, to + late);
+  return line.empty() ? "" : fmt::format(". Node {} logged then: {}", node, shown(line));
+}
+
+const Hint* History::hint(NodeId node, Hint::About about) const {
+  const auto found = std::ranges::find_if(
+      hints_, [&](const Hint& each) { return each.node == node && each.about == about; });
+  return found == hints_.end() ? nullptr : &*found;
+}
+
+}  // namespace hearsay::history

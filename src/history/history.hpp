@@ -1,0 +1,146 @@
+#pragma once
+
+// The history of a run of programs. Clients, transports and faults add records, and checks observe them. It
+// does not keep the records, but only what several observers need to know.
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "history/arrivals.hpp"
+#include "history/debts.hpp"
+#include "history/disturbances.hpp"
+#include "history/entries.hpp"
+#include "history/excuses.hpp"
+#include "history/filter_errors.hpp"
+#include "history/holdings.hpp"
+#include "history/last_lines.hpp"
+#include "history/lives.hpp"
+#include "history/outages.hpp"
+#include "history/quotes.hpp"
+#include "history/record.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::history {
+
+class History {
+ public:
+  /// In virtual time, computing takes no time.
+  History(const scenario::Scenario& scenario, bool is_virtual);
+
+  /// Each observer hears all later records, in the order in which the observers came. It must outlive them.
+  void tell(Observer& observer) { observers_.push_back(&observer); }
+
+  /// Takes a record in, and then tells it. An observer may add a record while it hears one.
+  void add(const Record& record);
+
+  bool is_virtual() const { return is_virtual_; }
+
+  /// The latest change of the phase. While a round settles, its times are those of the latest look.
+  const PhaseChange& phase() const { return phase_; }
+  bool has_begun() const { return phase_.phase >= Phase::load; }
+  bool has_formed() const { return phase_.phase != Phase::start; }
+
+  /// Whether the faults have ended, for this round or for good.
+  bool is_waiting() const { return is_settling_ || phase_.phase >= Phase::wait; }
+
+  /// Whether some step has an action with "calm", and no fault acts now.
+  bool watches_calm() const { return has_calm_actions_ && disturbances_.calm_since() != kNever; }
+
+  /// Whether something depends on the cluster being right now. Nodes are then asked for all their state.
+  bool needs_state() const { return is_waiting() || excuses_.may_end() || watches_calm(); }
+
+  /// How many operations have been invoked.
+  std::uint64_t operations() const { return operations_; }
+
+  // ---- Nodes.
+
+  NodeId nodes() const { return static_cast<NodeId>(states_.size()); }
+
+  const scenario::Duties& duties(NodeId node) const { return duties_[node]; }
+
+  /// Whether a node is ready, and takes requests.
+  bool is_up(NodeId node) const { return states_[node] == State::up; }
+  bool serves_versions(NodeId node) const { return is_up(node) && duties_[node].holds_versions; }
+  bool takes_writes(NodeId node) const {
+    return is_up(node) && !lives_.of(node).is_leaving && !lives_.of(node).is_joining;
+  }
+  bool is_starting(NodeId node) const { return states_[node] == State::starting; }
+  /// Whether a node has gone down, and has not started again.
+  bool is_any_down() const;
+  bool is_any_starting() const { return std::ranges::find(states_, State::starting) != states_.end(); }
+
+  /// The nodes that are up, and whose versions are known.
+  std::vector<NodeId> witnesses() const;
+
+  bool believes_alive(NodeId node, NodeId about) const {
+    return beliefs_[std::size_t{node} * nodes() + about];
+  }
+
+  /// Before time 0: whether all members that have joined are believed alive by all that tell.
+  bool do_all_believe_all() const { return believed_ == tellers_ * (members_ - 1); }
+
+  /// Returns the members that are up, and that no chain of delivered packets has connected with most nodes
+  /// since this time.
+  std::vector<NodeId> islands_since(Tick since) const;
+
+  const Arrivals& arrivals() const { return arrivals_; }
+  const Disturbances& disturbances() const { return disturbances_; }
+  const FilterErrors& filter_errors() const { return filter_errors_; }
+  const Holdings& holdings() const { return holdings_; }
+  const Entries& entries() const { return entries_; }
+  const Outages& outages() const { return outages_; }
+  const Lives& lives() const { return lives_; }
+  const Excuses& excuses() const { return excuses_; }
+  Debts debts() const { return {holdings_, lives_}; }
+
+  const LastLines& last_lines(NodeId node) const { return last_lines_[node]; }
+
+  /// How long a node may take to crash after the cause: computing takes time only in real time.
+  Duration crash_within() const { return is_virtual_ ? 1 : 500 * kMillisecond; }
+
+  // ---- For the sentences of findings.
+
+  /// Quotes the last line about some trouble that the node logged from `from` to `to`, as a further sentence;
+  /// or returns "".
+  std::string logged(NodeId node, Tick from, Tick to) const;
+
+  /// Null if there is none.
+  const Hint* hint(NodeId node, Hint::About about) const;
+
+ private:
+  enum class State : std::uint8_t { down, starting, up };
+
+  void take(const NodeChange& change);
+  void believe(NodeId node, NodeId about, bool is_alive);
+
+  bool is_virtual_;
+  std::vector<Observer*> observers_;
+  PhaseChange phase_ = {0, Phase::start};
+  bool is_settling_ = false;
+  std::uint64_t operations_ = 0;
+  std::vector<State> states_;
+  std::vector<scenario::Duties> duties_;
+  std::vector<bool> beliefs_;
+  std::size_t believed_ = 0;
+  std::size_t members_ = 0;
+  std::size_t tellers_ = 0;
+  Holdings holdings_;
+  Entries entries_{holdings_};
+  Outages outages_;
+  Lives lives_;
+  Excuses excuses_;
+  Quotes quotes_;
+  std::vector<LastLines> last_lines_{states_.size(), LastLines(crash_within())};
+  std::vector<Hint> hints_;
+  Arrivals arrivals_{nodes(), duties_};
+  Disturbances disturbances_;
+  FilterErrors filter_errors_;
+  bool has_calm_actions_ = false;
+  std::vector<Tick> delivered_ =
+      std::vector<Tick>(beliefs_.size(), kEver);  // It has the last packet of each link.
+};
+
+}  // namespace hearsay::history

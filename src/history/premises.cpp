@@ -1,0 +1,144 @@
+#include "history/premises.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <vector>
+
+#include "scenario/groups.hpp"
+
+namespace hearsay::history {
+namespace {
+
+/// No election times out for so short a delay or outage.
+constexpr Duration kTooShortToUnseat = 100 * kMillisecond;
+
+bool is_short_delay(const scenario::Fault& fault) {
+  if (!fault.has("delay") || fault.ramp) return false;
+  const auto delay = fault.get<DurationModel>("delay");
+  const Duration spread = delay.jitter > 0 ? delay.jitter : delay.mean;
+  return delay.high <= kTooShortToUnseat ||
+         (delay.shape != DurationModel::Shape::uniform &&
+          std::max(delay.low, delay.mean + 5 * spread) <= kTooShortToUnseat);
+}
+
+bool is_fixed(const scenario::Selector& nodes) {
+  return !nodes.random() && nodes.kind != scenario::Selector::Kind::role;
+}
+
+bool has_fixed_links(const scenario::Fault& fault) {
+  const auto are_fixed = [](const scenario::Sides& sides) { return is_fixed(sides.a) && is_fixed(sides.b); };
+  return fault.has("between")
+             ? std::ranges::all_of(fault.get<std::vector<scenario::Sides>>("between"), are_fixed)
+             : are_fixed({fault.from, fault.to});
+}
+
+/// Whether a fault with fixed links hits either direction between two nodes.
+bool hits_link(const scenario::Fault& fault, NodeId one, NodeId other) {
+  const auto hits = [&fault](NodeId from, NodeId to) {
+    if (!fault.has("between")) return scenario::selects(fault.from, from) && scenario::selects(fault.to, to);
+    return std::ranges::any_of(fault.get<std::vector<scenario::Sides>>("between"),
+                               [=](const scenario::Sides& sides) {
+                                 return scenario::selects(sides.a, from) && scenario::selects(sides.b, to) &&
+                                        !scenario::selects(sides.a, to);
+                               });
+  };
+  return one != other && (hits(one, other) || hits(other, one));
+}
+
+/// Whether a fault hits none of the deciders, and no link between them. A voter that is cut from only some of
+/// them may still lead, and drop those before it is lost.
+bool spares(const scenario::Fault& fault, const std::vector<NodeId>& deciders,
+            const std::vector<NodeId>& lost, const Lives& lives) {
+  if (!fault.is_on_messages)
+    return fault.effect != scenario::Effect::asks && fault.has("nodes") &&
+           is_fixed(fault.get<scenario::Selector>("nodes")) &&
+           std::ranges::none_of(deciders, [&](NodeId node) {
+             return scenario::selects(fault.get<scenario::Selector>("nodes"), node);
+           });
+  if (!has_fixed_links(fault)) return false;
+  const auto links_hit = [&](NodeId node) {
+    return std::ranges::count_if(deciders, [&](NodeId other) { return hits_link(fault, node, other); });
+  };
+  const auto may_drop_voters = [&](NodeId node) {
+    const bool was_dead = !lives.runs(node) && lives.last_end(node).at <= fault.window.at;
+    const bool is_isolated = links_hit(node) == std::ssize(deciders);
+    return links_hit(node) > 0 && !was_dead && !is_isolated;
+  };
+  return std::ranges::all_of(deciders, [&](NodeId node) { return links_hit(node) == 0; }) &&
+         std::ranges::none_of(lost, may_drop_voters);
+}
+
+bool can_block_quorum(const scenario::Fault& fault) {
+  using scenario::Effect;
+  const bool is_brief = fault.window.every == 0 && fault.window.length <= kTooShortToUnseat;
+  switch (fault.effect) {
+    case Effect::copies:
+    case Effect::settles:
+      return false;
+    case Effect::delays:
+    case Effect::reorders:
+      return !is_short_delay(fault);
+    case Effect::damages:
+    case Effect::drops:
+      return !is_brief &&
+             !((fault.is_uniform || fault.effect == Effect::damages) && fault.has("probability") &&
+               !fault.ramp && fault.get<double>("probability") <= 0.1);
+    case Effect::separates:
+    case Effect::pauses:
+      return !is_brief;
+    default:
+      return true;
+  }
+}
+
+}  // namespace
+
+std::string why_waived(const scenario::Ask& invariant, NodeId node, const scenario::Scenario& scenario,
+                       const History& history) {
+  const Lives& lives = history.lives();
+  const auto count = [&history](const scenario::Selector& among, const auto& is_such) {
+    NodeId nodes = 0;
+    for (NodeId each = 0; each < history.nodes(); ++each)
+      nodes += scenario::selects(among, each) && is_such(each) ? 1U : 0U;
+    return nodes;
+  };
+  const auto was_down = [&lives](NodeId each) { return lives.of(each).has_gone_down; };
+  const auto is_lost = [&lives](NodeId each) {
+    return lives.of(each).has_lost_its_place || (lives.of(each).has_gone_down && !lives.runs(each));
+  };
+  // Consul elects its first leader only when all its voters have joined.
+  const auto is_awaited = [&lives](NodeId each) { return !lives.of(each).has_joined; };
+  for (const auto* needed : {&invariant.needs_all, &invariant.needs_any, &invariant.needs_quorum})
+    if (*needed && count(**needed, is_awaited) > 0) return "a node that it needs has not joined yet";
+  for (NodeId each = 0; invariant.needs_all && each < history.nodes(); ++each)
+    if (scenario::selects(*invariant.needs_all, each) && was_down(each))
+      return "it needs " + scenario::nodes_in_words(scenario.programs, {each}) + ", which has been down";
+  if (invariant.needs_any && count(*invariant.needs_any, std::not_fn(was_down)) == 0)
+    return "each node that could take over has been down";
+  if (invariant.needs_quorum &&
+      count(*invariant.needs_quorum, is_lost) >= count(*invariant.needs_quorum, std::not_fn(is_lost)))
+    return "no quorum is left";
+  if (invariant.needs_quorum && is_lost(node)) return "that node has lost its place in the cluster";
+  if (!invariant.needs_any && !invariant.needs_quorum) return "";
+
+  // After a long partition, Consul has dropped a voter, and Sentinel distrusts a replica.
+  std::vector<NodeId> lost;
+  for (NodeId each = 0; each < history.nodes(); ++each)
+    if (is_lost(each) && (!invariant.needs_quorum || scenario::selects(*invariant.needs_quorum, each)))
+      lost.push_back(each);
+  std::vector<NodeId> deciders;  // Without a quorum, any node may take part in a failover.
+  for (NodeId each = 0; each < history.nodes(); ++each)
+    if (invariant.needs_any || (scenario::selects(*invariant.needs_quorum, each) && !is_lost(each)))
+      deciders.push_back(each);
+  const auto may_unseat = [&](Fate step) {
+    if (std::ranges::any_of(lost, [&](NodeId each) { return lives.last_end(each).by == step; })) return false;
+    return step == kGoesOn || (can_block_quorum(scenario.faults.at(step - 1U)) &&
+                               !spares(scenario.faults.at(step - 1U), deciders, lost, lives));
+  };
+  const bool has_other_faults = history.disturbances().last_change(may_unseat) != kEver;
+  return !lost.empty() && has_other_faults
+             ? "a node is lost, and other faults may have unseated those that could take over"
+             : "";
+}
+
+}  // namespace hearsay::history

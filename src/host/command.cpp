@@ -1,0 +1,157 @@
+#include "host/command.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cctype>
+#include <filesystem>
+#include <optional>
+#include <sstream>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+namespace hearsay::host {
+namespace {
+
+/// Whether a text begins with NAME=.
+bool is_assignment(std::string_view text) {
+  const auto is_of_name = [](unsigned char letter) { return std::isalnum(letter) != 0 || letter == '_'; };
+  const auto end = std::ranges::find_if_not(text, is_of_name);
+  return end != text.begin() && end != text.end() && *end == '=';
+}
+
+std::string_view variable_in(const std::vector<std::string>& environment, const std::string& name) {
+  const auto own = std::ranges::find_if(
+      environment, [&](const std::string& each) { return each.starts_with(name + '='); });
+  return own == environment.end() ? "" : std::string_view(*own).substr(name.size() + 1);
+}
+
+/// Puts options before and after those that a sanitizer has in this variable. Later ones win.
+void add_options(std::vector<std::string>& environment, const std::string& name, std::string_view before,
+                 std::string_view after) {
+  const std::string options(variable_in(environment, name));
+  set_variable(environment, (name + '=').append(before).append(options).append(after));
+}
+
+/// Hearsay would not see a report that a detector writes to a file.
+void keep_reports_in_log(std::vector<std::string>& environment) {
+  for (const std::string name :
+       {"ASAN_OPTIONS", "LSAN_OPTIONS", "MSAN_OPTIONS", "TSAN_OPTIONS", "UBSAN_OPTIONS", "GORACE"})
+    if (variable_in(environment, name).find("log_path") != std::string_view::npos)
+      add_options(environment, name, "", " log_path=stderr");
+}
+
+/// Only a backtrace names the function of a panic. The second variable keeps ordinary errors cheap.
+void ask_rust_for_backtraces(std::vector<std::string>& environment) {
+  if (!variable_in(environment, "RUST_BACKTRACE").empty()) return;
+  set_variable(environment, "RUST_BACKTRACE=1");
+  if (variable_in(environment, "RUST_LIB_BACKTRACE").empty())
+    set_variable(environment, "RUST_LIB_BACKTRACE=0");
+}
+
+/// Where a shell would find the program. Empty if that is not clear.
+std::string find_program(const std::string& name, const std::vector<std::string>& environment) {
+  if (name.find('/') != std::string::npos) return name;
+  const auto path =
+      std::ranges::find_if(environment, [](const std::string& each) { return each.starts_with("PATH="); });
+  std::istringstream folders(path == environment.end() ? "" : path->substr(5));
+  for (std::string folder; std::getline(folders, folder, ':') && folder.starts_with('/');)
+    if (std::string file = folder.append("/").append(name); access(file.c_str(), X_OK) == 0) return file;
+  return "";
+}
+
+/// If the line starts a single program, that replaces the shell. `env` takes the variables before it, but
+/// would take a program with "=" in its name for one more. If a name with a space is not found, its error
+/// misleads.
+std::string script_of(const std::string& line) {
+  if (line.find_first_of(";&|<>()\n") != std::string::npos) return line;
+  const std::optional<std::vector<std::string>> words = plain_words(line);
+  const std::string first = words ? words->front() : line.substr(0, line.find(' '));
+  if (first == "exec") return line;
+  return (first.find_first_of("= ") != std::string::npos && !is_assignment(line) ? "exec " : "exec env ") +
+         line;
+}
+
+/// Only the kernel can see the files of the image as the program does, so it tries each folder of PATH.
+std::vector<Launch> launches_in_image(const Command& command, Launch shell) {
+  shell.arguments.back() = command.line;
+  const std::optional<std::vector<std::string>> words =
+      command.words.empty() ? plain_words(command.line) : command.words;
+  std::vector<Launch> all;
+  for (const std::string& path :
+       words ? paths_of_program(words->front(), shell.environment) : std::vector<std::string>())
+    all.push_back({path, *words, shell.environment, shell.folder});
+  if (command.words.empty()) all.push_back(shell);
+  return all;
+}
+
+}  // namespace
+
+std::optional<std::vector<std::string>> plain_words(std::string_view line) {
+  constexpr std::string_view kSpecial = "$`\\*?[~;&|<>(){}#!\n";
+  std::vector<std::string> words;
+  char quote = 0;
+  bool in_word = false;
+  for (const char letter : line) {
+    const std::string_view special = quote == 0 ? kSpecial : kSpecial.substr(0, quote == '"' ? 3 : 0);
+    if (special.find(letter) != std::string_view::npos) return {};
+    const bool was_in_word = std::exchange(in_word, quote != 0 || (letter != ' ' && letter != '\t'));
+    if (!in_word) continue;
+    if (!was_in_word) words.emplace_back();
+    if (quote == 0 ? letter == '"' || letter == '\'' : letter == quote)
+      quote = quote == 0 ? letter : '\0';
+    else
+      words.back() += letter;
+  }
+  if (quote != 0 || words.empty()) return {};
+  return words;
+}
+
+void set_variable(std::vector<std::string>& environment, const std::string& assignment) {
+  const std::string_view name = std::string_view(assignment).substr(0, assignment.find('=') + 1);
+  std::erase_if(environment, [name](const std::string& each) { return each.starts_with(name); });
+  environment.push_back(assignment);
+}
+
+std::vector<std::string> paths_of_program(const std::string& name,
+                                          const std::vector<std::string>& environment) {
+  std::vector<std::string> paths;
+  std::istringstream folders(std::string(variable_in(environment, "PATH")));
+  for (std::string folder; name.find('/') == std::string::npos && std::getline(folders, folder, ':');)
+    paths.push_back(std::filesystem::path(folder) / name);
+  return paths.empty() ? std::vector{name} : paths;
+}
+
+std::vector<Launch> launches_of(const Command& command, const std::string& node_folder) {
+  Launch shell = {
+      .path = "/bin/sh", .arguments = {"sh", "-c", script_of(command.line)}, .folder = command.folder};
+  if (command.container) {
+    shell.folder = std::filesystem::path(command.container->folder) / command.folder;
+  } else {
+    for (char** variable = environ; *variable != nullptr; ++variable)
+      shell.environment.emplace_back(*variable);
+  }
+  set_variable(shell.environment, "NODE_DIR=" + node_folder);
+  const auto names_assertions = [](const std::string& each) { return each.starts_with(kAssertionsVariable); };
+  if (command.has_assertions && std::ranges::none_of(shell.environment, names_assertions))
+    shell.environment.push_back(std::string(kAssertionsVariable) + assertions_of(node_folder));
+  std::error_code error;
+  if (!command.folder.empty() && !command.container)
+    set_variable(shell.environment,
+                 "PWD=" + std::filesystem::weakly_canonical(command.folder, error).string());
+  for (const std::string& assignment : command.environment) set_variable(shell.environment, assignment);
+  // The check for leaks attaches to each thread, and would wait for ever for one in a trapped call.
+  add_options(shell.environment, "LSAN_OPTIONS", "", ":detect_leaks=0");
+  add_options(shell.environment, "UBSAN_OPTIONS", "print_stacktrace=1:", "");
+  keep_reports_in_log(shell.environment);
+  ask_rust_for_backtraces(shell.environment);
+  if (command.container) return launches_in_image(command, shell);
+  const std::optional<std::vector<std::string>> words = plain_words(command.line);
+  if (!words || is_assignment(words->front())) return {shell};
+  const std::string path = find_program(words->front(), shell.environment);
+  if (path.empty()) return {shell};
+  return {{path, *words, shell.environment, shell.folder}, shell};
+}
+
+}  // namespace hearsay::host

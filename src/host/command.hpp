@@ -1,0 +1,50 @@
+#pragma once
+
+// From the command line of a node to the program that the kernel starts.
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "host/container.hpp"
+#include "host/launch.hpp"
+
+namespace hearsay::host {
+
+/// How a node starts.
+struct Command {
+  std::string line;                           ///< for a shell
+  std::string folder = {};                    ///< where it starts; empty: where Hearsay was started
+  std::vector<std::string> environment = {};  ///< NAME=value, besides what Hearsay was started with
+
+  bool has_assertions = false;  ///< it is told of that file, unless the user has named another one
+
+  /// With this, the command runs in an image. It starts these words if it has any, and else its line.
+  std::shared_ptr<const Container> container = {};
+  std::vector<std::string> words = {};
+
+  friend auto operator<=>(const Command&, const Command&) = default;
+};
+
+/// The file for the assertions of the node that has this folder. It lies beside the folder, where no fault
+/// hits it.
+inline std::string assertions_of(const std::string& node_folder) { return node_folder + ".assert/all"; }
+inline constexpr std::string_view kAssertionsVariable = "ANTITHESIS_SDK_LOCAL_OUTPUT=";
+
+/// The words of a line, as a shell reads them. Nothing if the line has more than words and quotes.
+std::optional<std::vector<std::string>> plain_words(std::string_view line);
+
+/// Sets a variable of the form NAME=value, in the place of an earlier one.
+void set_variable(std::vector<std::string>& environment, const std::string& assignment);
+
+/// Returns each path at which a shell with these variables would look for a program.
+std::vector<std::string> paths_of_program(const std::string& name,
+                                          const std::vector<std::string>& environment);
+
+/// The ways to start a command, the fastest first: without a shell if the line has only plain words, and with
+/// one. NODE_DIR is `node_folder`.
+std::vector<Launch> launches_of(const Command& command, const std::string& node_folder);
+
+}  // namespace hearsay::host

@@ -1,0 +1,54 @@
+// A debugger stops all threads of a process with SIGSTOP. A thread whose call is trapped cannot take a
+// signal. So we set its call aside: the call ends, the thread stops, and the kernel makes the same call again
+// when the debugger continues. The node then goes on as if nothing had happened.
+
+#include <sys/ioctl.h>
+
+#include <algorithm>
+#include <csignal>
+
+#include "host/supervisor.hpp"
+
+namespace hearsay::host {
+
+void Supervisor::set_calls_aside() {
+  constexpr int kMakeAgain = 513;  // ERESTARTNOINTR
+  for (const auto& thread : machine_.threads) {
+    if (thread->state == Thread::State::running || thread->state == Thread::State::vforked) continue;
+    const Status status = status_of(thread->id);
+    if (status.has_ended()) thread->is_set_aside = false;
+    if (thread->is_set_aside || (status.pending & signal_bit(SIGSTOP)) == 0) continue;
+    seccomp_notif_resp response = {.id = thread->call.id, .val = 0, .error = -kMakeAgain, .flags = 0};
+    await_sleep(*thread);
+    thread->is_set_aside = ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response) == 0;
+  }
+}
+
+bool Supervisor::takes_back(const seccomp_notif& call) {
+  const auto known = std::ranges::find(machine_.threads, static_cast<pid_t>(call.pid), &Thread::id);
+  if (known == machine_.threads.end() || !(*known)->is_set_aside) return false;
+  (*known)->call.id = call.id;
+  (*known)->is_set_aside = false;
+  return true;
+}
+
+bool Supervisor::serve_debugger(int milliseconds) {
+  mind_caller();
+  set_calls_aside();
+  if (std::ranges::none_of(machine_.threads, &Thread::is_set_aside)) return false;
+  pollfd calls = {machine_.listener.number(), POLLIN, 0};
+  while (poll(&calls, 1, milliseconds) > 0 && (calls.revents & POLLIN) != 0) {
+    seccomp_notif call = {};
+    if (ioctl(calls.fd, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0 && !takes_back(call))
+      early_calls_.push_back(call);
+    milliseconds = 0;
+  }
+  return true;
+}
+
+/// No call may end while another one is set aside.
+void Supervisor::await_debugger() {
+  while (machine_.has_debugger && serve_debugger(kPatience)) continue;
+}
+
+}  // namespace hearsay::host

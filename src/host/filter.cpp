@@ -1,0 +1,213 @@
+#include "host/filter.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sched.h>
+#include <sys/ioctl.h>
+#include <sys/personality.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <cstddef>
+#include <cstring>
+#include <span>
+#include <vector>
+
+#include "base/text.hpp"
+#include "host/arch/processor.hpp"
+#include "host/errors.hpp"
+#include "host/proc.hpp"
+#include "host/syscalls/table.hpp"
+
+namespace hearsay::host {
+namespace {
+
+using Instructions = std::vector<sock_filter>;
+
+constexpr sock_filter kAllow = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
+constexpr sock_filter kSkip = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO);
+constexpr sock_filter kKill = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS);
+constexpr sock_filter kTrap = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF);
+
+sock_filter load_word(std::size_t offset) {
+  return BPF_STMT(BPF_LD | BPF_W | BPF_ABS, static_cast<std::uint32_t>(offset));
+}
+
+sock_filter load_argument(std::size_t which) { return load_word(offsetof(seccomp_data, args) + 8 * which); }
+
+sock_filter jump_if(std::uint16_t test, std::uint32_t value, std::size_t if_so, std::size_t if_not) {
+  return BPF_JUMP(BPF_JMP | test | BPF_K, value, static_cast<std::uint8_t>(if_so),
+                  static_cast<std::uint8_t>(if_not));
+}
+
+/// Decides about a call that has the number of this row.
+Instructions decide_call(const TrappedCall& call) {
+  if (call.handle == nullptr) return {kSkip};
+  Instructions code;
+  for (std::size_t left = call.is_skipped_if.size(); const auto& [argument, value] : call.is_skipped_if)
+    code.insert(code.end(), {load_argument(argument), jump_if(BPF_JEQ, value, 0, 2 * --left + 1)});
+  if (!code.empty()) code.push_back(kSkip);
+  const Condition& when = call.when;
+  code.push_back(when.values.empty() ? kTrap : load_argument(when.argument));
+  if (when.values.empty()) return code;
+  if (when.family != 0)
+    code.insert(code.end(), {jump_if(BPF_JGE, when.family, 0, 1),
+                             jump_if(BPF_JGT, when.family | 0xFF, 0, when.values.size() + 1)});
+  for (std::size_t i = 0; i < when.values.size(); ++i)
+    code.push_back(jump_if(BPF_JEQ, when.values[i], when.values.size() - i, 0));
+  code.push_back(when.unless ? kTrap : kAllow);
+  code.push_back(when.unless ? kAllow : kTrap);
+  return code;
+}
+
+/// A binary search among rows that are sorted by number. Its leaves have a few rows each.
+Instructions search_calls(std::span<const TrappedCall> calls) {
+  constexpr std::size_t kLeaf = 12;
+  Instructions code;
+  if (calls.size() > kLeaf) {
+    const std::size_t half = calls.size() / 2;
+    const Instructions low = search_calls(calls.first(half));
+    const Instructions high = search_calls(calls.subspan(half));
+    code = {jump_if(BPF_JGE, static_cast<std::uint32_t>(calls[half].number), 0, 1),
+            BPF_STMT(BPF_JMP | BPF_JA, static_cast<std::uint32_t>(low.size()))};
+    for (const Instructions* part : {&low, &high}) code.insert(code.end(), part->begin(), part->end());
+    return code;
+  }
+  for (const TrappedCall& call : calls) {
+    const Instructions decision = decide_call(call);
+    code.push_back(jump_if(BPF_JEQ, static_cast<std::uint32_t>(call.number), 0, decision.size()));
+    code.insert(code.end(), decision.begin(), decision.end());
+  }
+  code.push_back(kAllow);
+  return code;
+}
+
+/// The kernel runs this at a system call, to decide whether the call is trapped.
+Instructions make_filter(Filter::Traps traps) {
+  const sock_filter of_32_bits =
+      traps.network ? kKill : kAllow;  // such a program would reach the real network
+  std::vector<TrappedCall> calls = trapped_calls(traps.network);
+  std::erase_if(calls, [&](const TrappedCall& call) {
+    using OnFiles = TrappedCall::OnFiles;
+    if (call.is_of_containers) return !traps.users;
+    if (traps.files) return false;
+    return call.is_write ? !traps.output && !traps.network
+                         : call.files == OnFiles::looks || call.files == OnFiles::changes ||
+                               (call.files == OnFiles::names && !traps.network);
+  });
+  for (TrappedCall& call : calls) {
+    if (!traps.files && call.files == TrappedCall::OnFiles::syncs) call.handle = nullptr;
+    if (traps.files && (call.number == SYS_write || call.number == SYS_writev)) call.when = {};
+  }
+  Instructions code = {load_word(offsetof(seccomp_data, arch)),
+                       jump_if(BPF_JEQ, processor().audit_arch, 1, 0), of_32_bits,
+                       load_word(offsetof(seccomp_data, nr))};
+  const Instructions search = search_calls(calls);
+  code.insert(code.end(), search.begin(), search.end());
+  return code;
+}
+
+const Instructions& filter_code(Filter::Traps traps) {
+  static const std::vector<Instructions> all = [] {
+    std::vector<Instructions> each;
+    each.reserve(16);
+    for (int bits = 0; bits < 16; ++bits)
+      each.push_back(make_filter({(bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0, (bits & 8) != 0}));
+    return each;
+  }();
+  return all.at((traps.output ? 1U : 0U) | (traps.network ? 2U : 0U) | (traps.files ? 4U : 0U) |
+                (traps.users ? 8U : 0U));
+}
+
+/// Two processes that take turns are ten times as fast on one processor. Since Linux 6.6 the kernel can wake
+/// the other one on the same processor. On an older kernel, the new process is bound to its current
+/// processor.
+void take_turns_on_one_processor(int listener) {
+  constexpr std::uint64_t kSetFlags = SECCOMP_IOW(4, std::uint64_t);
+  constexpr unsigned long kWakeHere = 1;
+  if (ioctl(listener, kSetFlags, kWakeHere) == 0) return;
+  cpu_set_t here;
+  CPU_ZERO(&here);
+  CPU_SET(static_cast<unsigned>(sched_getcpu()), &here);
+  sched_setaffinity(0, sizeof here, &here);
+}
+
+/// An emulator of single processes has no seccomp. It shows by the kernel's own architecture, which Linux
+/// tells since 6.1, or by a child of vfork that does not share our memory.
+void refuse_emulator(bool child_has_own_memory) {
+  std::string native(trimmed(read_small_file("/proc/sys/kernel/arch")));
+  if (!child_has_own_memory && (native.empty() || native == processor().name)) return;
+  if (native.empty()) native = processor().name == "x86_64" ? "aarch64" : "x86_64";
+  throw NotVirtual(fmt::format(
+      "Hearsay runs under an emulator, such as qemu-user or Rosetta, which cannot intercept system calls. "
+      "Use the native archive, hearsay-VERSION-linux-{0}.tar.gz, with programs and an image for {0}",
+      native));
+}
+
+/// A message of one byte with room for one descriptor.
+struct Parcel {
+  char byte = 0;
+  iovec part = {&byte, 1};
+  alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> control = {};
+  msghdr message = {nullptr, 0, &part, 1, control.data(), control.size(), 0};
+};
+
+}  // namespace
+
+Filter::Filter(Traps traps) : code_(filter_code(traps)) {
+  std::array<int, 2> pair = {};
+  if (socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, pair.data()) != 0)
+    throw NotVirtual("too many files are open");
+  ours_ = Descriptor(pair[0]);
+  theirs_ = Descriptor(pair[1]);
+}
+
+bool Filter::install() {
+  was_tried_ = true;
+  constexpr int kSocket = 3;
+  constexpr unsigned kHoldSignals = 1U << 5;   // SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV
+  dup3(theirs_.number(), kSocket, O_CLOEXEC);  // fails if both are the same descriptor
+  close_range(kSocket + 1, ~0U, 0);            // files of other nodes, and of other runs
+  prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  if (admits_debuggers_) prctl(PR_SET_PTRACER, PR_SET_PTRACER_ANY, 0, 0, 0);
+  personality(ADDR_NO_RANDOMIZE);  // if this is refused, runs of some runtimes do not repeat exactly
+  const sock_fprog program = {static_cast<unsigned short>(code_.size()),
+                              const_cast<sock_filter*>(code_.data())};
+  const auto install_with = [&](unsigned flags) {
+    return static_cast<int>(
+        syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_NEW_LISTENER | flags, &program));
+  };
+  int listener = install_with(kHoldSignals);
+  holds_signals_ = listener >= 0;
+  if (listener < 0 && errno == EINVAL) listener = install_with(0);
+  if (listener >= 0) {
+    take_turns_on_one_processor(listener);
+    Parcel parcel;
+    cmsghdr* header = CMSG_FIRSTHDR(&parcel.message);
+    *header = {CMSG_LEN(sizeof listener), SOL_SOCKET, SCM_RIGHTS};
+    std::memcpy(CMSG_DATA(header), &listener, sizeof listener);
+    if (syscall(SYS_sendmsg, kSocket, &parcel.message, 0, 0, 0, kLaunchMark) > 0) return true;
+  }
+  error_ = errno;
+  return false;
+}
+
+Descriptor Filter::listener() const {
+  Parcel parcel;
+  const bool has_come = error_ == 0 && recvmsg(ours_.number(), &parcel.message, MSG_CMSG_CLOEXEC) > 0;
+  const cmsghdr* header = has_come ? CMSG_FIRSTHDR(&parcel.message) : nullptr;
+  if (header == nullptr) refuse_emulator(!was_tried_);
+  if (header == nullptr)
+    throw NotVirtual(fmt::format("this machine does not allow system calls to be intercepted ({})",
+                                 std::strerror(error_ != 0 ? error_ : EMFILE)));
+  int listener = -1;
+  std::memcpy(&listener, CMSG_DATA(header), sizeof listener);
+  return Descriptor(listener);
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,55 @@
+#pragma once
+
+// Makes the kernel trap the system calls of a new process (seccomp). The process itself must ask for that,
+// before it runs the program.
+
+#include <linux/filter.h>
+
+#include <cstdint>
+#include <vector>
+
+#include "host/descriptor.hpp"
+
+namespace hearsay::host {
+
+/// The filter lets the calls that start a program pass if they have this as their sixth argument. Nobody
+/// could answer them: this process sleeps until the program has started.
+inline constexpr std::uint32_t kLaunchMark = 0x48656172;
+
+class Filter {
+ public:
+  /// What it traps, besides the calls that can wait.
+  struct Traps {
+    bool output = false;
+    bool network = false;  ///< and with it all writes
+    bool files = false;    ///< see TrappedCall::OnFiles
+    bool users = false;    ///< The program runs in an image.
+  };
+
+  /// Throws NotVirtual if this machine has no virtual time.
+  explicit Filter(Traps traps);
+
+  /// Many systems let only its ancestors attach to a process. Call this before `install` to let others, too.
+  void admit_debuggers() { admits_debuggers_ = true; }
+
+  /// Call this in the new process, just before exec. It allocates nothing. Returns false if it fails.
+  bool install();
+
+  /// Call this in the parent afterwards. Returns the descriptor that reports trapped calls. Throws NotVirtual
+  /// if the machine forbids them.
+  Descriptor listener() const;
+
+  /// See Machine::holds_signals.
+  bool holds_signals() const { return holds_signals_; }
+
+ private:
+  const std::vector<sock_filter>& code_;
+  Descriptor ours_;  // of a pair of sockets, which carries the listener
+  Descriptor theirs_;
+  bool admits_debuggers_ = false;
+  bool was_tried_ = false;
+  int error_ = 0;  // the new process shares our memory, and sets these two
+  bool holds_signals_ = true;
+};
+
+}  // namespace hearsay::host

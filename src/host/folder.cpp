@@ -1,0 +1,80 @@
+#include "host/folder.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <xxhash.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "host/own_files.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// Returns false if the folder cannot be ours. `lock` stays empty if another run has it, or has just removed
+/// it.
+bool try_to_lock(const std::string& path, Descriptor& lock) {
+  if (mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return false;
+  Descriptor folder(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  struct stat about = {};
+  if (!folder) return errno == ENOENT;
+  if (fstat(folder.number(), &about) != 0 || about.st_uid != geteuid() || (about.st_mode & 077) != 0)
+    return false;
+  if (flock(folder.number(), LOCK_EX | LOCK_NB) != 0) return errno == EWOULDBLOCK;
+  struct stat named = {};
+  if (lstat(path.c_str(), &named) == 0 && named.st_ino == about.st_ino) lock = std::move(folder);
+  return true;
+}
+
+}  // namespace
+
+Folder::Folder(std::string_view identity, const std::function<bool()>& is_abandoned, bool is_hidden)
+    : path_(temporary_folder() / fmt::format("{}hearsay-{:016x}", is_hidden ? "." : "",
+                                             XXH3_64bits(identity.data(), identity.size()))) {
+  constexpr int kTriesInSilence = 3'000;
+  for (int tries = 0; try_to_lock(path_, lock_) && !lock_; ++tries) {
+    if (is_abandoned && is_abandoned()) break;
+    if (tries == kTriesInSilence)
+      fmt::print(stderr, "waiting for another run of this scenario and seed, which has {}\n", path_);
+    usleep(10'000);
+  }
+  if (!lock_) {
+    path_ = make_folder();
+    return;
+  }
+  trust_ = entrust_folder(path_);
+  std::error_code error;
+  for (const auto& left : std::filesystem::directory_iterator(path_, error)) remove_tree(left);
+}
+
+/// A child of another thread may hold a copy of the descriptor for a moment.
+Folder::~Folder() {
+  remove_tree(path_);
+  if (!trust_.empty()) unlink(trust_.c_str());
+  if (lock_) flock(lock_.number(), LOCK_UN);
+}
+
+/// A quota shows only when a write fails.
+std::string why_no_room(const std::string& folder) {
+  constexpr std::size_t kSmall = 65'536;
+  std::string path = folder + "/.room-XXXXXX";
+  const Descriptor file(mkostemp(path.data(), O_CLOEXEC));
+  if (!file) return std::generic_category().message(errno);
+  unlink(path.c_str());
+  rlimit limit = {};
+  getrlimit(RLIMIT_FSIZE, &limit);
+  if (limit.rlim_cur < kSmall) return std::generic_category().message(EFBIG);
+  int error = EINTR;  // On a tmpfs, older kernels let any signal interrupt this call.
+  while (error == EINTR) error = posix_fallocate(file.number(), 0, kSmall);
+  return error == 0 ? "" : std::generic_category().message(error);
+}
+
+}  // namespace hearsay::host

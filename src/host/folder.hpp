@@ -1,0 +1,38 @@
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "host/descriptor.hpp"
+#include "host/guard.hpp"
+
+namespace hearsay::host {
+
+/// A temporary folder for the files of nodes. Its path is canonical. The destructor removes it.
+class Folder {
+ public:
+  /// With a random name.
+  Folder() : path_(make_folder()) {}
+
+  /// With a name that depends only on `identity`, since a program may send the path of its folder to others.
+  /// Waits while another run has that folder. If another user has it, or once `is_abandoned` returns true,
+  /// the name is random. If it `is_hidden`, the name begins with a dot.
+  Folder(std::string_view identity, const std::function<bool()>& is_abandoned, bool is_hidden = false);
+
+  ~Folder();
+  Folder(const Folder&) = delete;
+  Folder& operator=(const Folder&) = delete;
+
+  const std::string& path() const { return path_; }
+
+ private:
+  std::string path_;
+  std::string trust_;
+  Descriptor lock_;
+};
+
+/// Why a folder has no room for another small file; empty: it has.
+std::string why_no_room(const std::string& folder);
+
+}  // namespace hearsay::host

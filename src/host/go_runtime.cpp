@@ -1,0 +1,112 @@
+#include "host/go_runtime.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <map>
+#include <mutex>
+#include <string>
+#include <tuple>
+
+#include "host/arch/processor.hpp"
+#include "host/elf_file.hpp"
+#include "host/machine.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// What the file of a program shows.
+struct GoProgram {
+  bool is_go = false;
+  std::int64_t cycles = 0;  // from its entry to the code that returns the cycle counter; 0: leave it alone
+};
+
+/// The runtime comes first in the code.
+GoProgram read_go_program(const ElfFile& file) {
+  const Elf64_Shdr* const text = file.section(".text");
+  if (file.section(".go.buildinfo") == nullptr || text == nullptr) return {};
+  const std::string about = file.contents(".go.buildinfo");
+  const std::size_t version = about.find("go1.");  // before 1.18 it stands elsewhere
+  if (version != std::string::npos && std::strtol(about.c_str() + version + 4, nullptr, 10) >= 22)
+    return {.is_go = true};
+  const std::optional<std::size_t> at = find_cycles_of_go(file.contents(".text"));
+  return {true, at ? static_cast<std::int64_t>(text->sh_addr + *at - file.entry()) : 0};
+}
+
+/// Reads each file once.
+GoProgram go_program_of(pid_t process) {
+  static std::mutex mutex;
+  static std::map<std::tuple<dev_t, ino_t, Nanos>, GoProgram> known;
+  const std::string path = fmt::format("/proc/{}/exe", process);
+  struct stat is = {};
+  if (stat(path.c_str(), &is) != 0) return {};
+  const std::scoped_lock lock(mutex);
+  const auto [found, is_new] = known.try_emplace({is.st_dev, is.st_ino, nanos(is.st_mtim)});
+  if (is_new) found->second = read_go_program(ElfFile(process));
+  return found->second;
+}
+
+bool oversleeps(const Thread& thread) {
+  return thread.state == Thread::State::waiting && thread.wait.asked_until < thread.wait.until;
+}
+
+}  // namespace
+
+int processors_of_go(const Machine& machine) {
+  return machine.holds_signals && machine.network == nullptr ? 3 : 1;
+}
+
+bool prepare_go(Process& process, std::uint64_t entry) {
+  const GoProgram program = go_program_of(process.id());
+  if (program.cycles == 0) return program.is_go;
+  const std::string code = code_in_place_of_cycles(process.draw()[0] >> 1);
+  process.write(entry + static_cast<std::uint64_t>(program.cycles), code.data(), code.size());
+  return true;
+}
+
+bool is_panic_of_go(pid_t thread, int status) {
+  return WIFEXITED(status) && WEXITSTATUS(status) == 2 && go_program_of(thread).is_go;
+}
+
+void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, Wait& wait) {
+  constexpr Nanos kFirstSleep = 20'000;  // no other thread of the runtime sleeps this long
+  const Nanos long_sleep = processors_of_go(machine) == 1 ? kNanosInSecond : 250 * kNanosInMillisecond;
+  thread.is_sysmon |= thread.process->is_go && span == kFirstSleep;
+  if (!thread.is_sysmon) return;
+  wait.has_no_work = true;
+  if (thread.process->needs_sysmon || !machine.holds_signals) return;
+  wait.asked_until = wait.until;
+  wait.until = later(wait.until, long_sleep);
+}
+
+/// In a container, Go may use only two processors.
+void wake_needed_sysmons(Machine& machine) {
+  for (const auto& sysmon : machine.threads) {
+    if (!oversleeps(*sysmon)) continue;
+    const auto keeps_processor = [&](const auto& thread) {
+      return thread->process == sysmon->process &&
+             !(thread->state == Thread::State::waiting && thread->wait.has_no_work);
+    };
+    if (std::ranges::count_if(machine.threads, keeps_processor) >= std::min(processors_of_go(machine), 2))
+      sysmon->wait.until = std::max(sysmon->wait.asked_until, machine.now + 1);
+  }
+}
+
+bool wake_all_sysmons(Machine& machine) {
+  for (const auto& thread : machine.threads)
+    if (oversleeps(*thread)) thread->wait.until = std::max(thread->wait.asked_until, machine.now + 1);
+  return std::ranges::any_of(machine.threads, &Thread::is_sysmon);
+}
+
+Process* overslept(const Machine& machine) {
+  if (processors_of_go(machine) == 1) return nullptr;  // it cannot have fewer
+  for (const auto& thread : machine.threads)
+    if (oversleeps(*thread) && thread->wait.until <= machine.now) return thread->process;
+  return nullptr;
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,223 @@
+#include "host/guard.hpp"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <signal.h>
+#include <sys/file.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <xxhash.h>
+
+#include <array>
+#include <charconv>
+#include <chrono>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <string>
+#include <thread>
+#include <unordered_map>
+#include <unordered_set>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "host/descriptor.hpp"
+#include "host/launch.hpp"
+#include "host/own_files.hpp"
+#include "host/proc.hpp"
+
+namespace hearsay::host {
+namespace {
+
+volatile sig_atomic_t guarded = 0;  // the process that is guarded
+
+/// The temporary folder that the guard removes. Empty if there is no guard.
+std::string& room() {
+  static std::string path;
+  return path;
+}
+
+/// The name of the link by which the guard knows an entrusted folder. A link that a node leaves has another.
+std::string name_of_trust(const std::string& folder) {
+  return fmt::format("{:016x}", XXH3_64bits(folder.data(), folder.size()));
+}
+
+void remove_room() {
+  std::error_code error;
+  if (room().empty()) return;
+  for (const auto& link : std::filesystem::directory_iterator(room(), error)) {
+    const std::filesystem::path folder = std::filesystem::read_symlink(link, error);
+    const Descriptor lock(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+    if (link.path().filename() == name_of_trust(folder) && flock(lock.number(), LOCK_EX | LOCK_NB) == 0)
+      remove_tree(folder);
+  }
+  remove_tree(room());
+}
+
+/// Passes a signal on to the guarded process. A terminal sends ^C to both processes itself.
+void pass_on(int signal, siginfo_t* info, void*) {
+  if (info->si_code != SI_KERNEL || signal == SIGHUP) sigqueue(guarded, signal, {});
+}
+
+/// Returns 0 if the process is gone.
+pid_t parent_of(pid_t process) {
+  const std::string text = read_small_file(fmt::format("/proc/{}/stat", process));
+  const std::size_t name_end = text.rfind(')');  // a name may contain ')'
+  pid_t parent = 0;
+  if (name_end != std::string::npos && text.size() > name_end + 4)
+    std::from_chars(text.data() + name_end + 4, text.data() + text.size(), parent);
+  return parent;
+}
+
+std::vector<pid_t> descendants() {
+  std::unordered_map<pid_t, pid_t> parents;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator("/proc", error)) {
+    const std::string name = entry.path().filename();
+    pid_t process = 0;
+    std::from_chars(name.data(), name.data() + name.size(), process);
+    if (process > 0) parents[process] = parent_of(process);
+  }
+  std::unordered_set<pid_t> ours = {getpid()};
+  std::vector<pid_t> all;
+  for (bool found = true; found;) {
+    found = false;
+    for (const auto& [process, parent] : parents)
+      if (ours.contains(parent) && ours.insert(process).second) {
+        all.push_back(process);
+        found = true;
+      }
+  }
+  return all;
+}
+
+[[noreturn]] void end_as(int status) {
+  if (WIFSIGNALED(status)) {
+    prctl(PR_SET_DUMPABLE, 0);  // else our core file replaces that of the child
+    signal(WTERMSIG(status), SIG_DFL);
+    raise(WTERMSIG(status));
+  }
+  _exit(WIFEXITED(status) ? WEXITSTATUS(status) : 1);
+}
+
+constexpr std::array kPassedOn = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
+
+bool has_children() {
+  siginfo_t any = {};
+  return waitid(P_ALL, 0, &any, WEXITED | WNOHANG | WNOWAIT | __WALL) == 0;
+}
+
+/// Passes signals on to the child until it ends, and returns its status.
+int follow_child(pid_t child, const sigset_t& blocked) {
+  guarded = child;
+  struct sigaction action = {};
+  action.sa_sigaction = pass_on;
+  action.sa_flags = SA_SIGINFO | SA_RESTART;
+  for (const int number : kPassedOn) sigaction(number, &action, nullptr);
+  sigprocmask(SIG_SETMASK, &blocked, nullptr);
+  int status = 0;
+  while (waitpid(child, &status, 0) < 0)
+    if (errno != EINTR) return W_EXITCODE(0, SIGKILL);
+  return status;
+}
+
+[[noreturn]] void guard(pid_t child, const sigset_t& blocked) {
+  const int status = follow_child(child, blocked);
+  end_descendants();
+  remove_room();
+  end_as(status);
+}
+
+/// Returns 0 in the child, which gets SIGTERM if this process dies. The child adopts the orphans among its
+/// descendants.
+pid_t fork_child() {
+  const pid_t parent = getpid();
+  const pid_t child = fork();
+  if (child < 0) throw CannotRun("cannot start another process");
+  if (child > 0) return child;
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
+  prctl(PR_SET_PDEATHSIG, SIGTERM);
+  if (getppid() != parent) raise(SIGTERM);
+  return 0;
+}
+
+/// Returns only in the child, which keeps our name and process group.
+void fork_detached_guard(const sigset_t& blocked) {
+  const pid_t child = fork_child();
+  if (child == 0) return;
+  setpgid(0, 0);
+  prctl(PR_SET_NAME, "guard");
+  guard(child, blocked);
+}
+
+}  // namespace
+
+void be_guarded() {
+  if (guarded != 0) return;
+  raise_file_limit();
+  std::fflush(nullptr);
+  sigset_t passed;
+  sigset_t before;
+  sigemptyset(&passed);
+  for (const int number : kPassedOn) sigaddset(&passed, number);
+  sigprocmask(SIG_BLOCK, &passed, &before);
+  room() = make_folder();
+  if (has_children()) {
+    // A guard could not tell their orphans from those of nodes. So this process only waits.
+    if (const pid_t child = fork_child()) end_as(follow_child(child, before));
+    fork_detached_guard(before);
+  } else {
+    prctl(PR_SET_CHILD_SUBREAPER, 1);
+    if (const pid_t child = fork_child()) guard(child, before);
+  }
+  fork_detached_guard(before);
+  guarded = getpid();
+  std::atexit(remove_room);  // in case the guards are killed
+  sigprocmask(SIG_SETMASK, &before, nullptr);
+}
+
+/// An image may lack /tmp.
+std::filesystem::path temporary_folder() {
+  std::error_code error;
+  if (const std::filesystem::path usual = std::filesystem::temp_directory_path(error); !error)
+    return canonical(usual);
+  const char* const named = std::getenv("TMPDIR");
+  for (const char* const other : {"/var/tmp", "/dev/shm", "."})
+    if (named == nullptr && access(other, W_OK) == 0) return std::filesystem::canonical(other);
+  throw CannotRun(fmt::format("there is no temporary folder {}; let TMPDIR name one that exists",
+                              named == nullptr ? "/tmp" : named));
+}
+
+/// A node may have removed the room.
+std::string make_folder() {
+  if (!room().empty()) make_folders(room(), room());
+  const std::string place = room().empty() ? temporary_folder().string() : room();
+  std::string path = place + "/hearsay-XXXXXX";
+  if (mkdtemp(path.data()) == nullptr) throw CannotRun(path + ": cannot make a folder there");
+  return path;
+}
+
+std::string entrust_folder(const std::string& path) {
+  if (room().empty() || !open_folder(room())) return "";
+  std::error_code error;
+  const std::string folder = std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
+  const std::string link = room() + '/' + name_of_trust(folder);
+  return symlink(folder.c_str(), link.c_str()) == 0 ? link : "";
+}
+
+/// Stops them first, so that none of them starts another process meanwhile. Processes of other users are left
+/// behind.
+void end_descendants() {
+  for (int rounds_without = 0; rounds_without < 2;) {
+    std::vector<pid_t> found = descendants();
+    std::erase_if(found, [](pid_t process) { return kill(process, SIGSTOP) != 0 && errno == EPERM; });
+    for (const pid_t process : found) kill(process, SIGKILL);
+    while (waitpid(-1, nullptr, WNOHANG) > 0) continue;
+    rounds_without = found.empty() ? rounds_without + 1 : 0;
+    if (!found.empty()) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  }
+}
+
+}  // namespace hearsay::host

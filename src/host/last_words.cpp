@@ -1,0 +1,81 @@
+#include "host/last_words.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <deque>
+#include <optional>
+#include <string_view>
+
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+
+namespace hearsay::host {
+namespace {
+
+bool is_panic(std::string_view line) {
+  const auto has = [line](std::string_view words) { return line.find(words) != std::string_view::npos; };
+  return has("=== ASSERTION FAILED") || (has(": Assertion ") && has(" failed")) ||
+         line.starts_with("panic: ") || line.starts_with("fatal error: ") ||
+         (line.starts_with("thread '") && line.find(" panicked at ") != std::string_view::npos);
+}
+
+bool tells_of_error(std::string_view line) {
+  const std::string lower = lower_case(line);
+  return std::ranges::any_of(std::array{"error", "fatal", "exception", "fail", "cannot", "could not", "can't",
+                                        "unable", "caused by"},
+                             [&](const char* word) { return lower.find(word) != std::string::npos; });
+}
+
+/// Runtimes indent most lines of a stack trace. Node.js adds who required a module or emitted an error, and
+/// its version.
+bool is_of_stack_trace(std::string_view line) {
+  return continues_log_line(line) ||
+         std::ranges::any_of(
+             std::array{"Stack backtrace:", "Node.js v", "Require stack:", "- /", "Emitted 'error' event"},
+             [line](const char* begin) { return line.starts_with(begin); });
+}
+
+}  // namespace
+
+/// Go and Rust write the cause first, and then may write more lines than anybody reads.
+std::vector<std::string> end_of(std::istream& log) {
+  constexpr std::size_t kMostLines = 20;
+  constexpr std::size_t kBefore = 3;  // a panic
+  constexpr std::size_t kMostBytes = kMostWords;
+  std::deque<std::string> lines;
+  std::optional<std::size_t> left;  // to take after a panic
+  for (std::string line; std::getline(log, line);) {
+    if (is_panic(line)) left = kMostLines - kBefore;
+    if (trimmed(line).empty() || (left && *left == 0)) continue;
+    if (left) --*left;
+    lines.push_back(line.substr(0, kMostBytes));
+    if (lines.size() > kMostLines) lines.pop_front();
+  }
+  return {lines.begin(), lines.end()};
+}
+
+std::string last_words_in(std::istream& log) {
+  constexpr std::size_t kMostAfterError = 5;  // lines, such as "shutting down"
+  std::string words;
+  std::string error;
+  std::size_t after_error = 0;
+  bool goes_on = false;  // the words end with a colon, as in "Caused by:"
+  for (std::string line; (goes_on || !is_panic(words)) && std::getline(log, line);) {
+    if (std::ranges::none_of(line, [](unsigned char letter) { return std::isalpha(letter); })) continue;
+    if (goes_on && (is_panic(words) || is_of_stack_trace(line))) {
+      words.append(" ").append(trimmed(line));
+      goes_on = false;
+    } else if (!is_of_stack_trace(line)) {
+      words = line;
+      goes_on = line.ends_with(':') || (is_panic(line) && line.ends_with("==="));
+      ++after_error;
+    }
+    if (!tells_of_error(words) && !is_panic(words)) continue;
+    error = words;
+    after_error = 0;
+  }
+  return (error.empty() || after_error > kMostAfterError ? words : error).substr(0, kMostWords);
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,206 @@
+#include "host/launch.hpp"
+
+#include <errno.h>
+#include <fmt/format.h>
+#include <linux/capability.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <mutex>
+#include <string_view>
+#include <system_error>
+
+#include "base/errors.hpp"
+#include "host/command.hpp"
+
+namespace hearsay::host {
+namespace {
+
+constexpr std::string_view kNodeDir = "NODE_DIR=";
+
+std::string assertions_variable(const std::string& folder) {
+  return std::string(kAssertionsVariable) + assertions_of(folder);
+}
+
+/// The null-terminated array that `execve` takes.
+std::vector<char*> pointers_to(const std::vector<std::string>& texts) {
+  std::vector<char*> pointers;
+  pointers.reserve(texts.size() + 1);
+  for (const std::string& text : texts) pointers.push_back(const_cast<char*>(text.c_str()));
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
+/// The limit on open files that new processes get. It is the first one of this process, which then raises its
+/// own as far as the system allows, since it watches many programs at once.
+const rlimit& file_limit() {
+  static const rlimit first = [] {
+    rlimit before = {};
+    getrlimit(RLIMIT_NOFILE, &before);
+    const rlimit raised = {before.rlim_max, before.rlim_max};
+    setrlimit(RLIMIT_NOFILE, &raised);
+    return before;
+  }();
+  return first;
+}
+
+/// All that the new process needs, since it may not allocate.
+struct Plan {
+  struct Program {
+    const char* path;
+    std::vector<char*> arguments;
+    std::vector<char*> environment;
+  };
+  std::vector<Program> programs;
+  const char* folder;
+  std::array<int, 3> files;
+  rlimit open_files;
+  Filter* filter;
+  const PrivatePaths* paths;
+  std::uint64_t capabilities;
+};
+
+/// A program keeps only the capabilities that concern files, users and its own processes. So even root cannot
+/// change the real network, clock, host name or kernel by accident. It also gets none that Hearsay lacks,
+/// although a user namespace gives all.
+std::uint64_t kept_capabilities() {
+  static const std::uint64_t all = [] {
+    std::uint64_t kept = 0;
+    for (const int capability :
+         {CAP_CHOWN, CAP_DAC_OVERRIDE, CAP_DAC_READ_SEARCH, CAP_FOWNER, CAP_FSETID, CAP_KILL, CAP_SETGID,
+          CAP_SETUID, CAP_SETPCAP, CAP_NET_BIND_SERVICE, CAP_IPC_LOCK, CAP_SYS_CHROOT, CAP_SYS_PTRACE,
+          CAP_SYS_NICE, CAP_SYS_RESOURCE, CAP_AUDIT_WRITE, CAP_SETFCAP})
+      if (prctl(PR_CAPBSET_READ, capability) == 1) kept |= std::uint64_t{1} << capability;
+    return kept;
+  }();
+  return all;
+}
+
+/// Each call may fail if the process has no capabilities.
+void give_up_machine(std::uint64_t kept) {
+  for (unsigned capability = 0; capability < 64; ++capability)
+    if ((kept >> capability & 1) == 0 && syscall(SYS_prctl, PR_CAPBSET_DROP, capability, 0, 0, 0) != 0) break;
+  __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
+  std::array<__user_cap_data_struct, 2> sets = {};
+  syscall(SYS_capget, &header, sets.data());
+  for (std::size_t half = 0; half < 2; ++half)
+    for (std::uint32_t* set : {&sets[half].effective, &sets[half].permitted, &sets[half].inheritable})
+      *set &= static_cast<std::uint32_t>(kept >> 32 * half);
+  syscall(SYS_capset, &header, sets.data());
+}
+
+/// Runs in the new process, which shares our memory until it calls exec. Resets the signals that this process
+/// handles, ignores or blocks, and the limit on open files.
+[[gnu::noinline]] void become(const Plan& plan) {
+  constexpr std::string_view kNoFolder = "cannot enter the folder that \"dir\" names\n";
+  setpgid(0, 0);
+  const bool has_paths = plan.paths == nullptr || plan.paths->enter();
+  give_up_machine(plan.capabilities);
+  syscall(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
+  setrlimit(RLIMIT_NOFILE, &plan.open_files);
+  const std::array<std::uint64_t, 4> by_default = {};  // the kernel's sigaction, which no sanitizer sees
+  const std::array<std::uint64_t, 4> to_ignore = {1};
+  for (const int number :
+       {SIGINT, SIGTERM, SIGHUP})  // drops those that were meant for Hearsay's process group
+    syscall(SYS_rt_sigaction, number, &to_ignore, nullptr, 8);
+  for (int number = 1; number < NSIG; ++number) syscall(SYS_rt_sigaction, number, &by_default, nullptr, 8);
+  syscall(SYS_rt_sigprocmask, SIG_SETMASK, &by_default, nullptr, 8);
+  for (int file = 0; file < 3; ++file) dup2(plan.files[static_cast<std::size_t>(file)], file);
+  const bool is_there = has_paths && (*plan.folder == 0 || chdir(plan.folder) == 0);
+  if (!is_there) syscall(SYS_write, STDERR_FILENO, kNoFolder.data(), kNoFolder.size());
+  if ((plan.filter == nullptr || plan.filter->install()) && is_there)
+    for (const Plan::Program& program : plan.programs)
+      syscall(SYS_execve, program.path, program.arguments.data(), program.environment.data(), 0, 0,
+              kLaunchMark);
+  syscall(SYS_exit_group, 127, 0, 0, 0, 0, kLaunchMark);
+}
+
+/// fork would copy the page tables of this process, which takes longer than a small node needs to start.
+[[gnu::noinline]] pid_t spawn(const Plan& plan) {
+  const pid_t process =
+      vfork();  // NOLINT(clang-analyzer-security.insecureAPI.vfork,bugprone-unsafe-functions)
+  if (process == 0) become(plan);  // NOLINT(clang-analyzer-unix.Vfork)
+  return process;                  // NOLINT(clang-analyzer-unix.Vfork)
+}
+
+/// Whether the process has other limits than this one gives to new processes.
+bool has_own_limits(pid_t process) {
+  for (int resource = 0; resource < static_cast<int>(RLIM_NLIMITS); ++resource) {
+    rlimit own = {};
+    rlimit ours = {};
+    prlimit(process, static_cast<__rlimit_resource>(resource), nullptr, &own);
+    getrlimit(static_cast<__rlimit_resource>(resource), &ours);
+    if (resource == RLIMIT_NOFILE) ours = file_limit();
+    if (own.rlim_cur == own.rlim_max) ours.rlim_cur = ours.rlim_max;  // some runtimes raise it at their start
+    if (own.rlim_cur != ours.rlim_cur || own.rlim_max != ours.rlim_max) return true;
+  }
+  return false;
+}
+
+/// The strings of a file in /proc, which are separated by NUL.
+std::vector<std::string> texts_in(const std::string& path) {
+  std::ifstream file(path, std::ios::binary);
+  std::vector<std::string> texts;
+  for (std::string text; std::getline(file, text, '\0');) texts.push_back(text);
+  return texts;
+}
+
+}  // namespace
+
+void raise_file_limit() { file_limit(); }
+
+pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, Filter* filter,
+            const PrivatePaths* paths) {
+  Plan plan = {{}, launches.front().folder.c_str(), files, file_limit(), filter, paths, kept_capabilities()};
+  for (const Launch& launch : launches)
+    plan.programs.push_back(
+        {launch.path.c_str(), pointers_to(launch.arguments), pointers_to(launch.environment)});
+  sigset_t all;
+  sigset_t before;
+  sigfillset(&all);
+  const std::scoped_lock lock(new_process());
+  pthread_sigmask(SIG_SETMASK, &all, &before);  // our handlers must not run in the new process
+  const pid_t process = spawn(plan);
+  const int error = errno;
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  if (process < 0) throw CannotRun(fmt::format("cannot start another process: {}", std::strerror(error)));
+  return process;
+}
+
+std::optional<Launch> launch_of(pid_t process, const std::string& folder) {
+  const std::string self = fmt::format("/proc/{}/", process);
+  std::error_code error;
+  Launch launch = {.path = std::filesystem::read_symlink(self + "exe", error),
+                   .arguments = texts_in(self + "cmdline"),
+                   .environment = texts_in(self + "environ"),
+                   .folder = std::filesystem::read_symlink(self + "cwd", error)};
+  const auto names_folder = [&](const std::string& text) {
+    return text.find(folder) != std::string::npos && !text.starts_with(kNodeDir) &&
+           text != assertions_variable(folder);
+  };
+  const bool is_told = std::ranges::any_of(launch.arguments, names_folder) ||
+                       std::ranges::any_of(launch.environment, names_folder) || names_folder(launch.folder);
+  const bool is_changed = is_told || has_own_limits(process) || !std::filesystem::is_empty(folder, error);
+  if (launch.arguments.empty() || is_changed) return {};
+  return launch;
+}
+
+Launch with_folder(Launch launch, const std::string& folder) {
+  const auto old = std::ranges::find_if(launch.environment,
+                                        [](const std::string& each) { return each.starts_with(kNodeDir); });
+  if (old == launch.environment.end()) return launch;
+  std::ranges::replace(launch.environment, assertions_variable(old->substr(kNodeDir.size())),
+                       assertions_variable(folder));
+  *old = std::string(kNodeDir) + folder;
+  return launch;
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <sys/types.h>
+
+#include <array>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "host/filter.hpp"
+#include "host/private_paths.hpp"
+
+namespace hearsay::host {
+
+/// How the kernel starts a program.
+struct Launch {
+  std::string path;                           ///< of the program
+  std::vector<std::string> arguments;         ///< the first one is its name
+  std::vector<std::string> environment = {};  ///< NAME=value
+  std::string folder = {};                    ///< where it runs; empty: where Hearsay was started
+
+  friend bool operator==(const Launch&, const Launch&) = default;
+};
+
+/// Lets this process open as many files as the system allows. Programs from `start` keep the old limit.
+void raise_file_limit();
+
+/// Starts the first of the launches that works, in a process group of its own. All must have the same folder.
+/// If none works, the process exits with 127. `files` become its standard input, output and error. If
+/// `filter` is not null, the calls of the program are trapped. Throws CannotRun if no process can be started.
+pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, Filter* filter,
+            const PrivatePaths* paths = nullptr);
+
+/// The Launch that would start the program which `process` runs now. Its NODE_DIR is `folder`. Returns
+/// nothing if the path of `folder` is also elsewhere in its arguments or environment, if it has other limits
+/// on resources than we gave it, or if the folder is not empty.
+std::optional<Launch> launch_of(pid_t process, const std::string& folder);
+
+/// The same Launch, with `folder` as NODE_DIR.
+Launch with_folder(Launch launch, const std::string& folder);
+
+}  // namespace hearsay::host

@@ -1,0 +1,169 @@
+// Threads and processes of a node come and go, and get signals.
+
+#include <sched.h>
+#include <sys/ioctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+
+#include "host/errors.hpp"
+#include "host/python_runtime.hpp"
+#include "host/supervisor.hpp"
+#include "host/syscalls/files.hpp"
+#include "host/syscalls/futex.hpp"
+#include "host/syscalls/identity.hpp"
+
+namespace hearsay::host {
+
+Thread& Supervisor::add_thread(pid_t id) {
+  // A birth is unknown only if we had given up on it.
+  const pid_t leader = !birth_ ? status_of(id).process : birth_->is_process ? id : birth_->parent->id();
+  auto& processes = machine_.processes;
+  auto found = std::ranges::find(processes, leader, &Process::id);
+  if (found == processes.end()) {
+    const Key randomness = machine_.randomness.with(processes.size() + machine_.ended_count);
+    std::erase(machine_.ended, leader);  // Linux reuses ids
+    const Process& parent = birth_ ? *birth_->parent : *processes.front();
+    found = processes.insert(found, std::make_unique<Process>(leader, randomness, parent));
+  }
+  birth_.reset();
+  machine_.threads.push_back(std::make_unique<Thread>(Thread{.id = id, .process = found->get()}));
+  return *machine_.threads.back();
+}
+
+/// exec ends the other threads of a process, and its POSIX timers.
+void Supervisor::begin_program(Thread& thread) {
+  Process& process = *thread.process;
+  if (!process.begin(machine_.date_of_boot)) return;
+  give_lasting_id(machine_, process);
+  std::erase_if(machine_.timers,
+                [&](const Timer& timer) { return timer.process == &process && timer.id != 0; });
+  for (std::size_t i = machine_.threads.size(); i-- > 0;)
+    if (const Thread& other = *machine_.threads[i]; other.process == &process && &other != &thread)
+      forget(other);
+  wake_vforked(process);
+  keep_place_for_epoll(Call(machine_, thread));
+}
+
+/// When a thread has ended, the kernel changes a futex for those that join it.
+void Supervisor::await_exit(Thread& thread) {
+  Process& process = *thread.process;
+  const auto has_ended = [&] {
+    if (thread.id == process.id()) return status_of(thread.id).has_ended();
+    return tgkill(process.id(), thread.id, 0) != 0;
+  };
+  while (!has_ended()) sched_yield();
+  forget(thread);
+  wake_changed_futexes(machine_);
+  if (std::ranges::count(machine_.threads, &process, &Thread::process) > 0) return;
+  process.wait_for_end();
+  forget_ended();
+}
+
+void Supervisor::forget(const Thread& thread) {
+  if (spinner_ == &thread) spinner_ = nullptr;
+  std::erase_if(machine_.threads, [&](const auto& each) { return each.get() == &thread; });
+}
+
+/// A script may run thousands of tools that fail. So of many ends, only those with a new status are kept.
+void Supervisor::note_end(Process& process) {
+  constexpr std::size_t kMany = 32;
+  if (machine_.is_client || !process.has_ended() || std::exchange(process.is_end_noted, true)) return;
+  const auto parent = std::ranges::find(machine_.processes, process.parent(), &Process::id);
+  const bool has_parent = parent != machine_.processes.end();
+  if (has_parent) (*parent)->output.add_child(process.output, machine_.now);
+  if (has_parent && (process.is_deliberate || is_python(process.exiting)))
+    (*parent)->is_deliberate = process.is_deliberate;
+  Ending ending = Ending::of_wait(wait_status_of(process.id()));
+  const auto is_same = [&](const Ending& other) { return other.words == ending.words; };
+  if (has_parent && (ending.has_status(0) ||
+                     (machine_.ends.size() >= kMany && std::ranges::any_of(machine_.ends, is_same))))
+    return;
+  if (machine_.traces.begins != nullptr)
+    ending.output = std::make_shared<LastOutput>(process.output.lines(machine_.now, process.last_caller));
+  ending.program = process.exiting;
+  ending.is_deliberate = process.is_deliberate;
+  machine_.ends.push_back(std::move(ending));
+}
+
+void Supervisor::forget_ended() {
+  auto& processes = machine_.processes;
+  for (std::size_t i = processes.size(); i-- > 0;) {
+    Process* const process = processes[i].get();
+    if (!process->has_ended()) continue;
+    note_end(*process);
+    machine_.ended.push_back(process->id());
+    ++machine_.ended_count;
+    wake_vforked(*process);
+    for (std::size_t each = machine_.threads.size(); each-- > 0;)
+      if (machine_.threads[each]->process == process) forget(*machine_.threads[each]);
+    std::erase_if(machine_.timers, [&](const Timer& timer) { return timer.process == process; });
+    if (machine_.receives == process) machine_.receives = nullptr;
+    if (last_process_ == process) last_process_ = nullptr;
+    if (birth_ && birth_->parent == process) birth_.reset();
+    processes.erase(processes.begin() + static_cast<std::ptrdiff_t>(i));
+    machine_.signalled();  // its parent gets SIGCHLD
+    ++happenings_;
+  }
+  reap_orphans();
+}
+
+/// Does the work of init, and forgets the ids that are free again. It looks only at the latest ends, since a
+/// parent may keep thousands of zombies.
+void Supervisor::reap_orphans() {
+  constexpr std::ptrdiff_t kLatest = 64;
+  const auto is_gone = [this](pid_t process) {
+    if (process == first_process_) return false;
+    waitpid(process, nullptr, WNOHANG);
+    return kill(process, 0) != 0 && errno == ESRCH;
+  };
+  std::vector<pid_t>& ended = machine_.ended;
+  ended.erase(std::remove_if(ended.end() - std::min(kLatest, std::ssize(ended)), ended.end(), is_gone),
+              ended.end());
+}
+
+/// After vfork, the parent's thread sleeps until the child calls exec or ends.
+void Supervisor::wake_vforked(const Process& child) {
+  for (const auto& thread : machine_.threads)
+    if (thread->state == Thread::State::vforked && thread->process->id() == child.parent()) {
+      thread->state = Thread::State::running;
+      overlapped_ = true;
+    }
+}
+
+/// A signal wakes a thread whose call is trapped. Waits until the thread sleeps again, or has left the call.
+/// An answer in between could get lost.
+Status Supervisor::await_sleep(const Thread& thread) const {
+  for (;; sched_yield()) {
+    Status status = status_of(thread.id);
+    if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_ID_VALID, &thread.call.id) != 0 &&
+        errno != EINTR)
+      return {};
+    if (status.state != 'R') return status;
+  }
+}
+
+/// The kernel chooses which thread of a process gets a signal. That thread then sleeps in the state 'D' until
+/// its call ends.
+void Supervisor::notice_signals() {
+  machine_.has_new_signals = false;
+  ++happenings_;
+  for (const auto& thread : machine_.threads) {
+    if (thread->state == Thread::State::running || thread->state == Thread::State::vforked) continue;
+    const Status status = await_sleep(*thread);
+    thread->has_signal =
+        status.state == 'D' && (status.pending & ~status.blocked & ~signal_bit(SIGSTOP)) != 0;
+    if (!status.has_ended()) continue;
+    const bool had_rest =
+        thread->state == Thread::State::waiting && thread->wait.on_signal != nullptr && !thread->is_sysmon;
+    if (!machine_.holds_signals && had_rest && !thread->process->wait_for_end(kPatience))
+      throw NotVirtual("a signal ends its sleep, which needs Linux 5.19 or later");
+    thread->state = Thread::State::running;
+    overlapped_ = true;
+  }
+}
+
+}  // namespace hearsay::host

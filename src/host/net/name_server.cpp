@@ -1,0 +1,241 @@
+#include "host/net/name_server.hpp"
+
+// Without this, ldns defines bool, true and false as macros.
+#define HAVE_STDBOOL_H 1
+#include <arpa/inet.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <ldns/ldns.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <memory>
+#include <utility>
+
+#include "base/unicode.hpp"
+#include "host/net/stack.hpp"
+
+namespace hearsay::host::net {
+namespace {
+
+using DnsMessage = std::unique_ptr<ldns_pkt, decltype(&ldns_pkt_free)>;
+
+/// In small letters, and without the last dot.
+std::string name_in(const ldns_rr* question) {
+  const std::unique_ptr<char, decltype(&std::free)> text(ldns_rdf2str(ldns_rr_owner(question)), std::free);
+  std::string name = lower_case(text ? text.get() : ".");
+  name.pop_back();
+  return name;
+}
+
+/// The address that a name such as "1.0.0.10.in-addr.arpa" asks for.
+std::optional<Address> address_in_reverse(const std::string& name) {
+  constexpr std::string_view kEnd = ".in-addr.arpa";
+  std::array<std::uint8_t, 4> bytes = {};
+  if (!name.ends_with(kEnd) ||
+      inet_pton(AF_INET, name.substr(0, name.size() - kEnd.size()).c_str(), &bytes) != 1)
+    return {};
+  std::ranges::reverse(bytes);
+  return Address::v4(bytes);
+}
+
+DnsMessage reply_to(const ldns_pkt* query) {
+  DnsMessage reply(ldns_pkt_new(), ldns_pkt_free);
+  ldns_pkt_set_id(reply.get(), ldns_pkt_id(query));
+  ldns_pkt_set_opcode(reply.get(), ldns_pkt_get_opcode(query));
+  ldns_pkt_set_rd(reply.get(), ldns_pkt_rd(query));
+  for (const auto set : {ldns_pkt_set_qr, ldns_pkt_set_aa, ldns_pkt_set_ra}) set(reply.get(), true);
+  if (ldns_pkt_edns(query)) ldns_pkt_set_edns_udp_size(reply.get(), ldns_pkt_edns_udp_size(query));
+  if (ldns_pkt_qdcount(query) > 0)
+    ldns_pkt_push_rr(reply.get(), LDNS_SECTION_QUESTION,
+                     ldns_rr_clone(ldns_rr_list_rr(ldns_pkt_question(query), 0)));
+  return reply;
+}
+
+/// `value` is an address or a name, as the question asks.
+void add_answer(ldns_pkt* reply, const ldns_rr* question, const std::string& value) {
+  constexpr std::uint32_t kSecondsToLive = 5;
+  ldns_rr* const record = ldns_rr_clone(question);
+  ldns_rr_set_question(record, false);
+  ldns_rr_set_ttl(record, kSecondsToLive);
+  const auto asked = static_cast<std::uint16_t>(ldns_rr_get_type(question));
+  const ldns_rdf_type type = ldns_rr_descriptor_field_type(ldns_rr_descript(asked), 0);
+  ldns_rr_push_rdf(record, ldns_rdf_new_frm_str(type, value.c_str()));
+  ldns_pkt_push_rr(reply, LDNS_SECTION_ANSWER, record);
+}
+
+std::string bytes_of_message(const ldns_pkt* message) {
+  std::uint8_t* wire = nullptr;
+  std::size_t size = 0;
+  if (ldns_pkt2wire(&wire, message, &size) != LDNS_STATUS_OK) return "";
+  const std::unique_ptr<std::uint8_t, decltype(&std::free)> owned(wire, std::free);
+  return {reinterpret_cast<const char*>(wire), size};
+}
+
+/// If the answer does not fit a datagram, the resolver must ask again over TCP.
+std::string datagram_of(const ldns_pkt* reply, const ldns_pkt* query) {
+  constexpr std::size_t kWithoutEdns = 512;
+  std::string bytes = bytes_of_message(reply);
+  if (bytes.size() <= std::max<std::size_t>(kWithoutEdns, ldns_pkt_edns_udp_size(query))) return bytes;
+  const DnsMessage cut = reply_to(query);
+  ldns_pkt_set_tc(cut.get(), true);
+  return bytes_of_message(cut.get());
+}
+
+/// The machines that a name gives now. A name in reverse gives the one that has the address.
+std::vector<std::size_t> machines_of(const std::string& name, const Directory& directory) {
+  if (const std::optional<Address> address = address_in_reverse(name)) {
+    const std::optional<std::size_t> machine = directory.machine_at(*address);
+    return machine && !directory.is_old(*address) ? std::vector{*machine} : std::vector<std::size_t>();
+  }
+  const Directory::Entry* const entry = directory.find(name);
+  if (entry == nullptr) return {};
+  std::vector<std::size_t> all = entry->machines;
+  std::erase_if(all, [&](std::size_t machine) { return entry->needs_program && !directory.runs(machine); });
+  return all;
+}
+
+std::string without_domain(const std::string& name) { return name.substr(0, name.find('.')); }
+
+constexpr std::string_view kLocalhostOfIpv6InReverse =
+    "1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.ip6.arpa";
+
+/// Whether the name is in the lines that /etc/hosts has for localhost, also in reverse.
+bool is_of_localhost(const std::string& name) {
+  if (const std::optional<Address> address = address_in_reverse(name))
+    return address->ip == Address::localhost().ip;
+  return name == "localhost" || name == "ip6-localhost" || name == kLocalhostOfIpv6InReverse;
+}
+
+/// Whether the name is in the lines that /etc/hosts has for localhost and for the machine itself.
+bool is_own_name(const std::string& name, const Stack& stack) {
+  if (is_of_localhost(name)) return true;
+  const Directory& directory = stack.directory();
+  if (const std::optional<Address> address = address_in_reverse(name))
+    return address->ip == directory.address(stack.machine()).ip;
+  const std::string own = lower_case(directory.name(stack.machine()));
+  return name == own || name == without_domain(own);
+}
+
+bool is_about(const NameFault& fault, const std::string& name) {
+  return fault.names.empty() || std::ranges::count(fault.names, name) > 0;
+}
+
+}  // namespace
+
+const NameServer::Hosts& NameServer::hosts_of(const Stack& stack) {
+  const auto line_of = [&](std::size_t machine, const std::vector<std::string>& names) {
+    return fmt::format("{} {}\n", stack.shown(directory_.address(machine)).ip_text(), fmt::join(names, " "));
+  };
+  const auto is_hit = [&](const std::string& given) {
+    return std::ranges::any_of(open_, [&, name = lower_case(given)](const Open& open) {
+      return is_open_for(open, stack.machine(), name) && is_about(open.fault, name);
+    });
+  };
+  std::string own =
+      stack.shares_host() ? "127.0.0.1 localhost\n" : "127.0.0.1 localhost\n::1 localhost ip6-localhost\n";
+  std::vector<std::string> others;
+  for (std::size_t machine = 0; machine < directory_.size(); ++machine) {
+    std::vector<std::string> names = directory_.names_of(machine);
+    if (machine != stack.machine()) {
+      if (std::ranges::none_of(names, is_hit)) others.push_back(line_of(machine, names));
+      continue;
+    }
+    if (const std::string brief = without_domain(names.front()); std::ranges::count(names, brief) == 0)
+      names.insert(names.begin() + 1, brief);
+    own += line_of(machine, names);
+  }
+  Hosts& hosts = hosts_[stack.machine()];
+  if (hosts.own != own || hosts.others != others)
+    hosts = {std::move(own), std::move(others), hosts.version + 1};
+  return hosts;
+}
+
+void NameServer::add(std::size_t machine, const NameFault& fault) {
+  open_.push_back(
+      {machine, fault, fault.how == NameFault::How::stale ? std::optional(directory_) : std::nullopt});
+  hits_[fault.id];
+}
+
+void NameServer::remove(std::size_t machine, const NameFault& fault) {
+  for (Open& open : open_) open.is_over |= open.machine == machine && open.fault.id == fault.id;
+  std::erase_if(open_, [](const Open& open) { return open.is_over && !open.fault.lingers; });
+}
+
+/// A fault that is over lingers for a name whose machines are all down.
+bool NameServer::is_open_for(const Open& open, std::size_t machine, const std::string& name) const {
+  if (open.machine != machine) return false;
+  const Directory::Entry* const entry = directory_.find(name);
+  return !open.is_over ||
+         (entry != nullptr &&
+          std::ranges::none_of(entry->machines, [this](std::size_t each) { return directory_.runs(each); }));
+}
+
+NameServer::Fate NameServer::fate_of(std::size_t machine, const std::string& name) {
+  const std::vector<std::size_t> owners =
+      address_in_reverse(name) ? machines_of(name, directory_) : std::vector<std::size_t>();
+  const std::string meant = owners.empty() ? name : lower_case(directory_.name(owners.front()));
+  Fate fate = {&directory_};
+  for (const Open& open : open_) {
+    const NameFault& fault = open.fault;
+    if (!is_open_for(open, machine, meant)) continue;
+    ++hits_[fault.id].eligible;
+    if (!is_about(fault, meant)) continue;
+    ++hits_[fault.id].hit;
+    fate.is_missing |= fault.how == NameFault::How::missing;
+    fate.is_unanswered |= fault.how == NameFault::How::timeout;
+    fate.delay += fault.delay;
+    if (open.before && fate.directory == &directory_) fate.directory = &*open.before;
+  }
+  return fate;
+}
+
+NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool is_datagram,
+                                     bool is_of_client) {
+  ldns_pkt* read = nullptr;
+  if (ldns_wire2pkt(&read, reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size()) !=
+      LDNS_STATUS_OK)
+    return {};
+  const DnsMessage query(read, ldns_pkt_free);
+  const DnsMessage reply = reply_to(read);
+  if (ldns_pkt_qr(read)) return {};
+  if (ldns_pkt_get_opcode(read) != LDNS_PACKET_QUERY || ldns_pkt_qdcount(read) != 1) {
+    ldns_pkt_set_rcode(reply.get(), LDNS_RCODE_NOTIMPL);
+    return {bytes_of_message(reply.get())};
+  }
+  const ldns_rr* const question = ldns_rr_list_rr(ldns_pkt_question(read), 0);
+  const std::string name = name_in(question);
+  const bool is_own = is_own_name(name, from);
+  if (const Directory::Entry* const entry = directory_.find(name)) {
+    for (const std::size_t machine : entry->machines)
+      if (!is_of_client && machine != from.machine()) ++lookups_[machine];
+  } else if (!name.ends_with(".arpa") && !is_own) {
+    from.note_outside(name);
+  }
+  const Fate fate = is_own ? Fate{&directory_} : fate_of(from.machine(), name);
+  if (fate.is_unanswered) return {};
+
+  std::vector<std::string> values;
+  const bool is_reverse = address_in_reverse(name) || name == kLocalhostOfIpv6InReverse;
+  for (const std::size_t machine : machines_of(name, *fate.directory))
+    values.push_back(is_reverse ? directory_.name(machine)
+                                : from.shown(fate.directory->address(machine)).ip_text());
+  const bool is_localhost = values.empty() && is_of_localhost(name);
+  if (is_localhost) values = {is_reverse ? "localhost" : Address::localhost().ip_text()};
+  if (values.empty() && name == without_domain(lower_case(directory_.name(from.machine()))))
+    values = {from.shown(directory_.address(from.machine())).ip_text()};
+  if (values.empty() || fate.is_missing) {
+    ldns_pkt_set_rcode(reply.get(), LDNS_RCODE_NXDOMAIN);
+  } else if (ldns_rr_get_type(question) == (is_reverse ? LDNS_RR_TYPE_PTR : LDNS_RR_TYPE_A)) {
+    values.erase(std::unique(values.begin(), values.end()), values.end());  // on one host
+    const auto first = static_cast<std::ptrdiff_t>(answers_++ % values.size());
+    std::rotate(values.begin(), values.begin() + first, values.end());
+    for (const std::string& value : values) add_answer(reply.get(), question, value);
+  } else if (ldns_rr_get_type(question) == LDNS_RR_TYPE_AAAA && is_localhost && !is_reverse &&
+             !from.shares_host()) {
+    add_answer(reply.get(), question, "::1");
+  }
+  return {is_datagram ? datagram_of(reply.get(), read) : bytes_of_message(reply.get()), fate.delay};
+}
+
+}  // namespace hearsay::host::net

@@ -1,0 +1,397 @@
+#include "host/net/socket.hpp"
+
+#include <poll.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <utility>
+
+#include "host/net/connection.hpp"
+#include "host/net/stack.hpp"
+
+namespace hearsay::host::net {
+namespace {
+
+constexpr std::size_t kCostOfDatagram = 768;
+
+}  // namespace
+
+Socket::Socket(Stack& stack, Protocol protocol, bool is_v6, bool is_of_client)
+    : stack_(stack),
+      protocol_(protocol),
+      is_v6_(is_v6),
+      is_of_client_(is_of_client),
+      local_(is_v6 ? Address{} : Address::v4({})) {
+  ++stack_.sockets_;
+}
+
+Socket::~Socket() {
+  --stack_.sockets_;
+  while (!groups_.empty()) set_member(*groups_.begin(), false);
+  unbind();
+  drop_backlog();
+  if (!connection_) return;
+  connection_->socket = nullptr;
+  if (options_.resets_at_close)
+    connection_->tcp.abort();
+  else
+    connection_->tcp.close(stack_.now_);
+  stack_.settle(connection_);
+}
+
+void Socket::set(const Options& options) {
+  const bool was_corked = std::exchange(options_, options).is_corked;
+  if (was_corked && !options.is_corked && begun_) send("");
+  if (!connection_) return;
+  connection_->tcp.set(options.tcp);
+  stack_.settle(connection_);
+}
+
+// ---- Addresses.
+
+bool Socket::takes(const Address& to) const {
+  if (stack_.shares_host() && local_.is_loopback() && stack_.directory().machine_at(to)) return true;
+  if (!local_.is_any()) return local_.ip == to.ip;
+  return local_.is_v4() ? to.is_v4() : !to.is_v4() || !options_.is_v6_only;
+}
+
+int Socket::bind(Address address) {
+  if (is_bound_ || connection_) return -EINVAL;
+  if (stack_.directory().is_broadcast(address)) address = stack_.meant(protocol_, address);
+  if (!address.is_any() && !stack_.is_own(address) && !address.is_for_many()) return -EADDRNOTAVAIL;
+  chose_port_ = address.port != 0;
+  if (!chose_port_) address.port = stack_.free_port();
+  const Address before = std::exchange(local_, address);
+  if (stack_.is_taken(*this, address)) {
+    local_ = before;
+    return -EADDRINUSE;
+  }
+  if (stack_.host_ != nullptr) stack_.host_->owners[{protocol_, address.port}] = stack_.machine_;
+  is_bound_ = true;
+  stack_.bound_.emplace(address.port, this);
+  return 0;
+}
+
+void Socket::unbind() {
+  if (!std::exchange(is_bound_, false)) return;
+  auto each = stack_.bound_.lower_bound(local_.port);
+  while (each->second != this) ++each;
+  stack_.bound_.erase(each);
+}
+
+std::optional<Address> Socket::peer() const {
+  if (!connection_) return peer_;
+  return connection_->tcp.state() == Tcp::State::open ? std::optional(connection_->remote) : std::nullopt;
+}
+
+const Tcp* Socket::tcp() const { return connection_ ? &connection_->tcp : nullptr; }
+
+const Address& Socket::remote() const { return connection_->remote; }
+
+/// The address from which this socket sends to `to`. Nothing if it is bound to localhost, which no other
+/// machine could answer.
+std::optional<Address> Socket::source_for(const Address& to) const {
+  if (to.is_for_many() || (stack_.shares_host() && !stack_.is_own(to)))
+    return to.is_v4() ? stack_.directory().address(stack_.machine_, local_.port) : Address{};
+  if (local_.is_any() || local_.is_for_many()) return stack_.source_for(to).with_port(local_.port);
+  return stack_.is_own(to) || stack_.directory().is_for_machines(local_) ? std::optional(local_)
+                                                                         : std::nullopt;
+}
+
+// ---- Connections begin.
+
+int Socket::listen(int backlog) {
+  if (protocol_ != Protocol::tcp) return -EOPNOTSUPP;
+  if (connection_) return -EINVAL;
+  if (!is_bound_) bind(local_);
+  if (!is_listening_ && stack_.is_taken(*this, local_)) return -EADDRINUSE;
+  is_listening_ = true;
+  most_waiting_ = std::min<std::size_t>(static_cast<unsigned>(backlog), kMostBacklog);
+  stack_.note_listener(local_.port);
+  return 0;
+}
+
+void Socket::take_connection(std::shared_ptr<Connection> connection) {
+  waiting_.push_back(std::move(connection));
+  wake(true, false);
+}
+
+void Socket::drop_backlog() {
+  is_listening_ = false;
+  for (const std::shared_ptr<Connection>& connection : std::exchange(waiting_, {})) {
+    connection->tcp.abort();
+    stack_.settle(connection);
+  }
+}
+
+std::shared_ptr<Socket> Socket::accept() {
+  std::shared_ptr<Socket> socket = waiting_.empty() ? nullptr : stack_.open(protocol_, is_v6_);
+  if (socket) accept_into(*socket);
+  return socket;
+}
+
+void Socket::accept_into(Socket& socket) {
+  socket.connection_ = std::move(waiting_.front());
+  waiting_.pop_front();
+  socket.connection_->socket = &socket;
+  socket.local_ = socket.connection_->local;
+  socket.options_ = options_;
+  socket.told_connected_ = true;
+}
+
+/// A UDP socket may connect to any address, since programs do that to learn their own.
+int Socket::connect(Address to) {
+  if (to.is_any()) {
+    if (to.is_v4()) to = Address::localhost(to.port);
+    to.ip.back() = 1;
+  }
+  to = stack_.meant(protocol_, to);
+  if (protocol_ == Protocol::tcp) return connect_stream(to);
+  if (to.is_broadcast() && !options_.may_broadcast) return -EACCES;
+  if (stack_.lacks_route(to)) return -ENETUNREACH;
+  if (!is_bound_) bind(local_);
+  const std::optional<Address> source = source_for(to);
+  if (!source || source->is_any()) return source ? -ENETUNREACH : -EINVAL;
+  if (local_.is_any()) unconnected_ = local_;
+  local_ = *source;
+  peer_ = to;
+  return 0;
+}
+
+void Socket::disconnect() {
+  peer_.reset();
+  local_ = std::exchange(unconnected_, {}).value_or(local_);
+}
+
+int Socket::connect_stream(const Address& to) {
+  if (is_listening_) return -EISCONN;
+  if (is_connecting()) return -EALREADY;
+  if (connection_ && connection_->tcp.has_opened())
+    return std::exchange(told_connected_, true) ? -EISCONN : 0;
+  if (connection_) {
+    const int error = take_error();
+    std::exchange(connection_, nullptr)->socket = nullptr;
+    if (!is_bound_) local_ = is_v6_ ? Address{} : Address::v4({});
+    return error != 0 ? -error : -ECONNABORTED;
+  }
+  if (!stack_.can_reach(to)) return -ECONNREFUSED;
+  std::optional<Address> source = source_for(to);
+  if (!source) return -EINVAL;
+  constexpr int kTries = 100;
+  const auto is_busy = [&] {
+    return source->port == 0 || *source == to || stack_.connections_.contains({*source, to});
+  };
+  for (int tries = 0; !is_bound_ && tries < kTries && is_busy(); ++tries) source->port = stack_.free_port();
+  if (is_busy()) return -EADDRNOTAVAIL;
+  if (stack_.lacks_route(to)) {
+    stack_.send(
+        {.protocol = Protocol::tcp, .from = *source, .to = to, .syn = true, .is_of_client = is_of_client_});
+    return -ENETUNREACH;
+  }
+  local_ = *source;
+  connection_ = stack_.add_connection({local_, to}, is_of_client_);
+  connection_->socket = this;
+  connection_->tcp.set(options_.tcp);
+  connection_->tcp.connect(stack_.now_);
+  stack_.settle(connection_);
+  return -EINPROGRESS;
+}
+
+bool Socket::is_connecting() const { return connection_ && connection_->tcp.state() == Tcp::State::syn_sent; }
+
+// ---- Bytes.
+
+std::size_t Socket::room() const {
+  return connection_ ? connection_->tcp.room() : protocol_ == Protocol::udp ? kMostDatagram : 0;
+}
+
+std::int64_t Socket::send(std::string_view bytes, const std::optional<Address>& to, bool more) {
+  if (const int error = take_error()) return -error;
+  if (protocol_ == Protocol::udp && !begun_ && !more && !options_.is_corked) return send_datagram(bytes, to);
+  if (protocol_ == Protocol::udp) {
+    auto [all, first_to] = std::exchange(begun_, {}).value_or(std::pair(std::string(), to));
+    if (all.append(bytes).size() > kMostDatagram) return -EMSGSIZE;
+    if (!more && !options_.is_corked)
+      return std::min<std::int64_t>(send_datagram(all, first_to), std::ssize(bytes));
+    begun_.emplace(std::move(all), first_to);
+    return std::ssize(bytes);
+  }
+  if (!connection_ || connection_->is_over() || connection_->tcp.is_finished()) return -EPIPE;
+  if (is_connecting() || room() == 0) return -EAGAIN;
+  const std::size_t count = connection_->tcp.write(bytes, stack_.now_);
+  connection_->has_sent_last = true;
+  connection_->waits_since = kNever;
+  stack_.settle(connection_);
+  return static_cast<std::int64_t>(count);
+}
+
+std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<Address>& to) {
+  if (!to && !peer_) return -EDESTADDRREQ;
+  if (bytes.size() > kMostDatagram) return -EMSGSIZE;
+  Address target = to ? *to : *peer_;
+  if (target.is_any()) target = Address::localhost(target.port);
+  target = stack_.meant(protocol_, target);
+  if (target.is_broadcast() && !options_.may_broadcast) return -EACCES;
+  if (target.is_multicast() && !target.is_v4()) stack_.lacks("multicast over IPv6");
+  if (target.is_for_many() ? !target.is_v4() : !stack_.can_reach(target)) return -ENETUNREACH;
+  if (!is_bound_) bind(local_);
+  const std::optional<Address> source = source_for(target);
+  if (!source || target.port == 0) return -EINVAL;
+  Packet packet = {.from = *source, .to = target, .bytes = std::string(bytes), .is_of_client = is_of_client_};
+  packet.time_to_live = target.is_multicast() ? options_.multicast_time_to_live : options_.time_to_live;
+  if (target.is_multicast())
+    packet.is_on_loopback = options_.multicasts_on_loopback.value_or(
+        local_.is_loopback() && !stack_.directory().is_for_machines(local_));
+  constexpr std::size_t kMaxUnfragmented =
+      1'472;  // The MTU of Ethernet, without the headers of IPv4 and UDP.
+  if (!options_.may_fragment && bytes.size() > kMaxUnfragmented && target.is_v4() &&
+      (target.is_for_many() ? !packet.is_on_loopback : !stack_.is_own(target)))
+    return -EMSGSIZE;
+  if (target.is_multicast()) {
+    if (packet.is_on_loopback && !stack_.shares_host()) packet.from = Address::localhost(local_.port);
+    const bool loops = options_.loops_multicast || packet.is_on_loopback;
+    const bool leaves = packet.time_to_live > 0 && !packet.is_on_loopback;
+    stack_.send_to_all(std::move(packet), loops,
+                       stack_.shares_host() ? loops : leaves);  // on one host, only by the loop
+  } else if (target.is_broadcast()) {
+    stack_.send_to_all(std::move(packet), true, true);
+  } else {
+    stack_.send(std::move(packet));
+  }
+  stack_.loop_back();
+  return stack_.lacks_route(target) ? -ENETUNREACH : std::ssize(bytes);
+}
+
+int Socket::set_member(const Membership& membership, bool is_member) {
+  constexpr std::size_t kMost = 20;
+  if (!membership.group.is_multicast()) return -EINVAL;
+  if (groups_.contains(membership) == is_member) return is_member ? -EADDRINUSE : -EADDRNOTAVAIL;
+  if (is_member && membership.group.is_v4() && groups_.size() >= kMost) return -ENOBUFS;
+  if (is_member) {
+    stack_.groups_.insert(membership);
+    groups_.insert(membership);
+  } else {
+    stack_.groups_.erase(stack_.groups_.find(membership));
+    groups_.erase(groups_.find(membership));
+  }
+  return 0;
+}
+
+/// Only a connected socket hears that nobody listens.
+void Socket::take_datagram(const Packet& packet) {
+  if (packet.is_refusal) {
+    if (peer_) error_ = ECONNREFUSED;
+    return wake(peer_.has_value(), peer_.has_value());
+  }
+  if (buffered_ > options_.datagram_buffer) return;
+  buffered_ += packet.bytes.size() + kCostOfDatagram;
+  datagrams_.push_back(packet);
+  wake(true, false);
+}
+
+void Socket::note_wait() {
+  if (connection_) connection_->waits_since = std::min(connection_->waits_since, stack_.now_);
+}
+
+Socket::Received Socket::receive(std::size_t most, bool peeks) {
+  if (protocol_ == Protocol::udp) return receive_datagram(most, peeks);
+  if (!connection_) return {.error = -ENOTCONN};
+  Tcp& tcp = connection_->tcp;
+  if (tcp.unread().empty()) {
+    if (tcp.peer_has_finished()) return {};
+    if (const int error = take_error()) return {.error = -error};
+    return {.error = connection_->is_over() || reads_no_more_ ? 0 : -EAGAIN};
+  }
+  Received received = {.bytes = std::string(tcp.unread().substr(0, most))};
+  received.size = received.bytes.size();
+  if (peeks) return received;
+  tcp.read(received.size);
+  connection_->has_sent_last = false;
+  connection_->waits_since = kNever;
+  stack_.settle(connection_);
+  return received;
+}
+
+Socket::Received Socket::receive_datagram(std::size_t most, bool peeks) {
+  if (const int error = take_error()) return {.error = -error};
+  if (datagrams_.empty()) return {.error = reads_no_more_ ? 0 : -EAGAIN};
+  const Packet& first = datagrams_.front();
+  Received received = {0,
+                       first.bytes.substr(0, most),
+                       first.from,
+                       first.bytes.size(),
+                       first.group.value_or(first.to),
+                       first.time_to_live,
+                       first.is_on_loopback};
+  if (peeks) return received;
+  if (received.size > most && !stack_.is_own(first.from)) stack_.truncation_ = {received.size, most};
+  buffered_ -= received.size + kCostOfDatagram;
+  datagrams_.pop_front();
+  return received;
+}
+
+int Socket::shutdown(bool reading, bool writing) {
+  const bool was_open = is_listening_ || peer_ || (connection_ && !connection_->is_over());
+  if (reading && is_listening_)
+    drop_backlog();
+  else
+    reads_no_more_ |= reading && (was_open || protocol_ == Protocol::udp);
+  if (connection_ && was_open) {
+    if (is_connecting())
+      connection_->tcp.abort();
+    else if (writing)
+      connection_->tcp.finish(stack_.now_);
+    stack_.settle(connection_);
+  }
+  wake(true, true);
+  return was_open ? 0 : -ENOTCONN;
+}
+
+// ---- What it is ready for.
+
+short Socket::events() const {
+  constexpr int kIn = POLLIN | POLLRDNORM;
+  constexpr int kOut = POLLOUT | POLLWRNORM;
+  constexpr int kEnd = kIn | POLLRDHUP;
+  const auto given = [](bool is_so, int events) { return is_so ? events : 0; };
+  int events = given(reads_no_more_, kEnd);
+  if (protocol_ == Protocol::udp) {
+    events |= kOut | given(!datagrams_.empty(), kIn) | given(error_ != 0, POLLERR);
+  } else if (!connection_) {
+    events = is_listening_ ? given(!waiting_.empty(), kIn) : kOut | POLLHUP;
+  } else if (!is_connecting()) {
+    const Tcp& tcp = connection_->tcp;
+    events |= given(!tcp.unread().empty(), kIn) | given(tcp.peer_has_finished(), kEnd);
+    events |= given(connection_->is_writable() || tcp.is_finished(), kOut) | given(tcp.error() != 0, POLLERR);
+    events |= given(connection_->is_over() || (tcp.is_finished() && (events & POLLRDHUP) != 0),
+                    kEnd | kOut | POLLHUP);
+  }
+  return static_cast<short>(events);
+}
+
+int Socket::take_error() { return connection_ ? connection_->tcp.take_error() : std::exchange(error_, 0); }
+
+std::size_t Socket::unread() const {
+  if (connection_) return connection_->tcp.unread().size();
+  return datagrams_.empty() ? 0 : datagrams_.front().bytes.size();
+}
+
+std::size_t Socket::unacknowledged() const { return connection_ ? connection_->tcp.unacknowledged() : 0; }
+
+void Socket::add_watcher(const std::shared_ptr<std::set<int>>& ready, int descriptor) {
+  std::erase_if(watchers_, [&](const auto& each) {
+    return each.first.expired() || (each.second == descriptor && each.first.lock() == ready);
+  });
+  watchers_.emplace_back(ready, descriptor);
+}
+
+/// Call this after each change that may add to `events`, also if the change is no edge.
+void Socket::wake(bool in, bool out) {
+  for (const auto& [list, descriptor] : watchers_)
+    if (const std::shared_ptr<std::set<int>> ready = list.lock()) ready->insert(descriptor);
+  edges_.in += in ? 1 : 0;
+  edges_.out += out ? 1 : 0;
+  if (has_news_ && (in || out)) *has_news_ = true;
+}
+
+}  // namespace hearsay::host::net

@@ -1,0 +1,363 @@
+#include "host/net/stack.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cerrno>
+
+#include "host/net/connection.hpp"
+
+namespace hearsay::host::net {
+namespace {
+
+constexpr std::uint16_t kPortOfDns = 53;
+constexpr std::size_t kSegmentOfEthernet = 1'460;
+constexpr std::size_t kSegmentOfLoopback = 65'483;
+
+std::string on_localhost(std::uint16_t port) { return fmt::format("localhost:{}", port); }
+
+}  // namespace
+
+Stack::Stack(std::size_t machine, const Directory& directory, bool loops_out)
+    : machine_(machine), directory_(directory), loops_out_(loops_out) {}
+
+/// The sockets of the port close while it is no longer asked to work.
+Stack::~Stack() { name_port_.reset(); }
+
+void Stack::run(Tick now) {
+  now_ = std::max(now_, now);
+  if (name_port_ && name_port_->next() <= now_) loop_back();
+  while (next_of_tcp() <= now_) {
+    const std::shared_ptr<Connection> connection = connections_.at(timers_.begin()->second);
+    connection->tcp.expire(now_);
+    settle(connection);
+  }
+}
+
+// ---- Sockets and ports.
+
+std::shared_ptr<Socket> Stack::open(Protocol protocol, bool is_v6, bool is_of_client) {
+  return sockets_ < kMostSockets ? std::make_shared<Socket>(*this, protocol, is_v6, is_of_client) : nullptr;
+}
+
+std::optional<Address> Stack::listener_at(std::uint16_t port) const {
+  for (const Address& usual : {Address::localhost(port), directory_.address(machine_, port)})
+    if (find(Protocol::tcp, usual, {}) != nullptr) return usual;
+  for (auto [each, end] = bound_.equal_range(port); each != end; ++each) {
+    Address address = each->second->local();
+    if (address.is_any()) address.ip.back() = 1;  // it takes only IPv6
+    if (each->second->is_listening()) return address;
+  }
+  return {};
+}
+
+bool Stack::serves_only_localhost() const {
+  bool serves = false;
+  for (const auto& [port, socket] : bound_) {
+    if (!(socket->protocol() == Protocol::tcp ? socket->is_listening() : socket->chose_port_)) continue;
+    if (socket->local().ip != Address::localhost().ip) return false;
+    serves = true;
+  }
+  return serves;
+}
+
+std::vector<std::uint16_t> Stack::ports(Protocol protocol) const {
+  std::vector<std::uint16_t> ports;
+  for (const auto& [port, socket] : bound_) {
+    const bool serves = protocol == Protocol::tcp ? socket->is_listening() : socket->chose_port_;
+    if (socket->protocol() == protocol && serves && (ports.empty() || ports.back() != port))
+      ports.push_back(port);
+  }
+  return ports;
+}
+
+bool Stack::has_unread_input() const {
+  return std::ranges::any_of(bound_, [](const auto& each) {
+    return each.second->has_waiting() || (each.second->chose_port_ && !each.second->datagrams_.empty());
+  });
+}
+
+std::vector<Stack::Reader> Stack::waiting_readers() const {
+  std::vector<Reader> all;
+  for (const auto& [ends, each] : connections_)
+    if (each->waits_since != kNever && each->socket != nullptr && !each->is_of_client && !each->is_over() &&
+        !each->tcp.peer_has_finished() && each->tcp.unread().empty())
+      all.push_back({ends.first, ends.second, each->waits_since,
+                     each->has_sent_last && !had_listener_.contains(ends.first.port)});
+  return all;
+}
+
+void Stack::note_outside(std::string what) {
+  if (outside_.size() < kMostOutside && !what.empty()) outside_.insert(std::move(what));
+}
+
+/// So a connection that localhost refused before was not meant for a server outside.
+void Stack::note_listener(std::uint16_t port) {
+  had_listener_.insert(port);
+  outside_.erase(on_localhost(port));
+}
+
+bool Stack::is_own(const Address& address) const {
+  return directory_.is_for_machines(address) ? address.ip == directory_.address(machine_).ip
+                                             : address.is_loopback();
+}
+
+bool Stack::can_reach(const Address& to) {
+  if (is_own(to) || directory_.machine_at(to)) return true;
+  note_outside(to.text());
+  return false;
+}
+
+bool Stack::lacks_route(const Address& to) const {
+  const std::optional<std::size_t> machine = has_route ? directory_.machine_at(to) : std::nullopt;
+  return machine && *machine != machine_ && !has_route(*machine);
+}
+
+Address Stack::source_for(const Address& to) const {
+  if (!to.is_v4()) return to.is_loopback() ? to.with_port(0) : Address{};
+  return to.is_loopback() && !directory_.is_for_machines(to) ? Address::localhost()
+                                                             : directory_.address(machine_);
+}
+
+std::uint16_t Stack::free_port_of(std::size_t machine, std::uint32_t number) {
+  constexpr std::size_t kApart = 1'031;
+  constexpr std::uint32_t kFirst = 32'768;
+  return static_cast<std::uint16_t>(kFirst + (machine * kApart + number) % kFreePorts);
+}
+
+std::uint16_t Stack::free_port() {
+  static_assert(kFreePorts > kMostSockets);
+  std::uint32_t& given = host_ != nullptr ? host_->ports_given : ports_given_;
+  const auto has = [](std::uint16_t port) {
+    return [port](const Stack* stack) { return stack->bound_.contains(port); };
+  };
+  for (std::uint32_t tries = 0;; ++tries)
+    if (const std::uint16_t port = free_port_of(host_ != nullptr ? 0 : machine_, given++);
+        !bound_.contains(port) &&
+        (host_ == nullptr || tries > kFreePorts || std::ranges::none_of(host_->machines, has(port))))
+      return port;
+}
+
+Address Stack::shown(const Address& address) const {
+  return host_ != nullptr && directory_.machine_at(address) ? Address::localhost(address.port) : address;
+}
+
+/// The address that a program means by `to`.
+Address Stack::meant(Protocol protocol, const Address& to) const {
+  if (directory_.is_broadcast(to)) return Address::v4({255, 255, 255, 255}, to.port);
+  if (host_ == nullptr || !is_own(to) || to.is_for_many() || find(protocol, to, {}) != nullptr) return to;
+  const auto owner = host_->owners.find({protocol, to.port});
+  return owner == host_->owners.end() || owner->second == machine_
+             ? to
+             : directory_.address(owner->second, to.port);
+}
+
+bool Stack::is_taken(const Socket& by, const Address& address) const {
+  if (host_ == nullptr) return is_taken_here(by, address);
+  return std::ranges::any_of(host_->machines,
+                             [&](const Stack* stack) { return stack->is_taken_here(by, address); });
+}
+
+/// Unlike in Linux, a connection keeps its port busy only until the program closes it.
+bool Stack::is_taken_here(const Socket& by, const Address& address) const {
+  const auto keeps_port = [&](const auto& each) {
+    const Socket* const other = each.second->socket;
+    return each.first.first.port == address.port && other != nullptr && other != &by &&
+           by.takes(each.first.first) && !(by.options().reuses_address && other->options().reuses_address) &&
+           !(by.options().reuses_port && other->options().reuses_port);
+  };
+  if (by.protocol() == Protocol::tcp && by.chose_port_ && std::ranges::any_of(connections_, keeps_port))
+    return true;
+  const auto [first, end] = bound_.equal_range(address.port);
+  return std::any_of(first, end, [&](const auto& each) {
+    const Socket& other = *each.second;
+    const bool is_shared =
+        (by.options().reuses_port && other.options().reuses_port) ||
+        (by.options().reuses_address && other.options().reuses_address && !other.is_listening());
+    return &other != &by && other.protocol() == by.protocol() && !is_shared &&
+           (other.takes(address) || by.takes(other.local()));
+  });
+}
+
+/// The socket that names the addresses most exactly.
+Socket* Stack::find(Protocol protocol, const Address& to, const Address& from) const {
+  if (name_port_ && protocol == Protocol::tcp && to == NameServer::address()) return name_port_->listener();
+  const auto rank = [](const Socket* socket) {
+    return std::pair(socket->peer_.has_value(), !socket->local().is_any());
+  };
+  Socket* best = nullptr;
+  for (auto [each, end] = bound_.equal_range(to.port); each != end; ++each) {
+    Socket* socket = each->second;
+    const bool is_open =
+        protocol == Protocol::tcp ? socket->is_listening() : socket->peer_.value_or(from) == from;
+    if (socket->protocol() == protocol && is_open && socket->takes(to) &&
+        (best == nullptr || rank(socket) > rank(best)))
+      best = socket;
+  }
+  return best;
+}
+
+// ---- Connections.
+
+std::shared_ptr<Connection> Stack::add_connection(const Ends& ends, bool is_of_client) {
+  const Packet blank = {
+      .protocol = Protocol::tcp, .from = ends.first, .to = ends.second, .is_of_client = is_of_client};
+  const Tcp tcp(blank, ++connections_made_ * Tcp::kApart,
+                leaves(blank) ? kSegmentOfEthernet : kSegmentOfLoopback);
+  return connections_[ends] =
+             std::make_shared<Connection>(Connection{tcp, ends.first, ends.second, is_of_client});
+}
+
+/// Call this after each change of a connection. Wakes its socket, sets its timer, and sends its packets.
+void Stack::settle(const std::shared_ptr<Connection>& connection) {
+  Tcp& tcp = connection->tcp;
+  const Ends ends = {connection->local, connection->remote};
+  if (connection->seeks_listener && tcp.has_opened()) {
+    connection->seeks_listener = false;
+    if (Socket* listener = find(Protocol::tcp, ends.first, {}))
+      listener->take_connection(connection);
+    else
+      tcp.abort();
+  }
+  const Connection::Seen before =
+      std::exchange(connection->seen,
+                    {tcp.unread().size(), connection->is_writable(), tcp.peer_has_finished(), tcp.state()});
+  const bool has_changed = before.state != tcp.state() || before.peer_has_finished != tcp.peer_has_finished();
+  if (connection->socket != nullptr)
+    connection->socket->wake(has_changed || before.unread < tcp.unread().size(),
+                             has_changed || (!before.is_writable && connection->is_writable()));
+
+  if (const auto known = connections_.find(ends);
+      known != connections_.end() && known->second == connection) {
+    // Where no packet gets lost, nobody needs TIME_WAIT.
+    const bool loses_packets = leaves({.to = ends.second, .is_of_client = connection->is_of_client});
+    const bool is_gone = loses_packets ? tcp.state() == Tcp::State::closed : connection->is_over();
+    if (const Tick timer = is_gone ? kNever : tcp.next(); timer != connection->timer) {
+      timers_.erase({std::exchange(connection->timer, timer), ends});
+      if (timer != kNever) timers_.emplace(timer, ends);
+    }
+    if (is_gone) connections_.erase(known);
+  }
+  for (Packet& packet : tcp.take_packets()) send(std::move(packet));
+  loop_back();
+}
+
+void Stack::forget_connections() {
+  while (!connections_.empty()) {
+    const std::shared_ptr<Connection> connection = connections_.begin()->second;
+    connection->tcp.end();
+    connection->seeks_listener = false;
+    settle(connection);
+  }
+}
+
+// ---- Packets.
+
+bool Stack::leaves(const Packet& packet) const {
+  const bool is_of_dns = packet.to.port == kPortOfDns || packet.from.port == kPortOfDns;
+  return !is_own(packet.to) || (loops_out_ && !packet.is_of_client && !is_of_dns);
+}
+
+void Stack::send(Packet packet) {
+  if (!is_on_) return;
+  if (!leaves(packet)) return looping_.push_back(std::move(packet));
+  if (packet.protocol == Protocol::udp) leaving_bytes_ += packet.bytes.size();
+  leaving_.push_back(std::move(packet));
+}
+
+/// No switch is between the machines, so each of them gets the packet.
+void Stack::send_to_all(Packet packet, bool loops, bool leaves_machine) {
+  packet.group = packet.to;
+  for (std::size_t machine = 0; machine < directory_.size(); ++machine) {
+    packet.to = directory_.address(machine, packet.to.port);
+    if (machine == machine_ ? loops : leaves_machine) send(packet);
+  }
+}
+
+void Stack::loop_back() {
+  if (std::exchange(is_looping_, true)) return;
+  do {
+    for (; !looping_.empty(); looping_.pop_front()) take_in(looping_.front());
+    if (name_port_)
+      for (Packet& answer : name_port_->work(now_)) send(std::move(answer));
+  } while (!looping_.empty());
+  is_looping_ = false;
+}
+
+void Stack::receive(const Packet& packet) {
+  if (!is_on_ || directory_.is_old(packet.to)) return;
+  take_in(packet);
+  loop_back();
+}
+
+/// Opens the port of the name server when it is first needed.
+bool Stack::is_for_name_server(const Packet& packet) {
+  if (packet.to.port != kPortOfDns || packet.to != NameServer::address() || name_server == nullptr)
+    return false;
+  if (!name_port_) name_port_ = std::make_unique<NamePort>(*this, *name_server);
+  return true;
+}
+
+void Stack::take_in(const Packet& packet) {
+  if (is_for_name_server(packet) && packet.protocol == Protocol::udp)
+    return name_port_->take_datagram(packet, now_);
+  if (packet.protocol == Protocol::udp) return take_datagram(packet);
+  const bool is_first = packet.syn && packet.acknowledged == 0;
+  if (const auto known = connections_.find({packet.to, packet.from}); known != connections_.end()) {
+    const std::shared_ptr<Connection> connection = known->second;
+    const bool is_replaced = is_first && connection->is_over() && !connection->tcp.began_with(packet);
+    if (is_replaced)
+      connection->tcp.end();
+    else
+      connection->tcp.receive(packet, now_);
+    settle(connection);
+    if (!is_replaced) return;
+  }
+  if (is_first)
+    take_syn(packet);
+  else if (!packet.rst)
+    send(reset_in_answer_to(packet));
+}
+
+/// As in Linux, all sockets of a port get a multicast once any socket has joined its group on that interface.
+void Stack::take_datagram(const Packet& packet) {
+  if (const std::optional<Address>& group = packet.group) {
+    const Membership membership = {group->with_port(0), packet.is_on_loopback};
+    const bool is_for_all = group->is_broadcast() || membership.group == Address::v4({224, 0, 0, 1});
+    if (!is_for_all && !groups_.contains(membership)) return;
+    for (auto [each, end] = bound_.equal_range(packet.to.port); each != end; ++each)
+      if (Socket& socket = *each->second;
+          socket.protocol() == Protocol::udp && socket.peer_.value_or(packet.from) == packet.from &&
+          socket.takes(*group) &&
+          (group->is_broadcast() || socket.options().hears_all_groups || socket.groups_.contains(membership)))
+        socket.take_datagram(packet);
+    return;
+  }
+  if (Socket* socket = find(Protocol::udp, packet.to, packet.from)) return socket->take_datagram(packet);
+  if (packet.is_refusal) return;
+  if (!packet.is_of_client && packet.from != NameServer::address() && !directory_.is_for_machines(packet.to))
+    Remarks::add(remarks.unheard, packet.to.port);
+  send({.from = packet.to, .to = packet.from, .is_refusal = true, .is_of_client = packet.is_of_client});
+}
+
+/// A listener with a full queue ignores the SYN, so its sender tries again.
+void Stack::take_syn(const Packet& packet) {
+  const Socket* listener = find(Protocol::tcp, packet.to, packet.from);
+  if (listener == nullptr) {
+    if (!packet.is_of_client && !directory_.is_for_machines(packet.to) &&
+        !had_listener_.contains(packet.to.port)) {
+      note_outside(on_localhost(packet.to.port));
+      Remarks::add(remarks.unheard, packet.to.port);
+    }
+    return send(reset_in_answer_to(packet));
+  }
+  if (listener->waiting_.size() > listener->most_waiting_) return;
+  const std::shared_ptr<Connection> connection =
+      add_connection({packet.to, packet.from}, packet.is_of_client);
+  connection->seeks_listener = true;
+  connection->tcp.set(listener->options().tcp);
+  connection->tcp.answer(packet, now_);
+  settle(connection);
+}
+
+}  // namespace hearsay::host::net

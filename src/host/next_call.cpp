@@ -1,0 +1,89 @@
+#include "host/next_call.hpp"
+
+#include <sys/ioctl.h>
+#include <unistd.h>
+#include <csignal>
+#include <ctime>
+
+#include <atomic>
+
+namespace hearsay::host {
+namespace {
+
+// The thread sanitizer holds a handler back until the call has ended, which it then never does.
+#if defined(__SANITIZE_THREAD__)
+constexpr bool kHasHandlers = false;
+#elif defined(__has_feature)
+constexpr bool kHasHandlers = !__has_feature(thread_sanitizer);
+#else
+constexpr bool kHasHandlers = true;
+#endif
+
+thread_local seccomp_notif received_call = {};
+thread_local std::atomic<bool> is_alarm_set = false;
+
+/// Other calls of the thread must go on, so all are restarted. But the kernel refuses to receive into a
+/// buffer that is not zero.
+void on_alarm(int) {
+  received_call.flags = 1;
+  is_alarm_set = false;
+}
+
+class Alarm {
+ public:
+  Alarm() {
+    struct sigaction action = {};
+    action.sa_handler = on_alarm;
+    action.sa_flags = SA_RESTART;
+    sigevent event = {};
+    event.sigev_notify = SIGEV_THREAD_ID;
+    event.sigev_signo = SIGURG;
+    event._sigev_un._tid = gettid();
+    sigset_t ours;
+    sigemptyset(&ours);
+    sigaddset(&ours, SIGURG);
+    exists_ = kHasHandlers && sigaction(SIGURG, &action, nullptr) == 0 &&
+              pthread_sigmask(SIG_UNBLOCK, &ours, nullptr) == 0 &&
+              timer_create(CLOCK_MONOTONIC, &event, &timer_) == 0;
+  }
+  ~Alarm() {
+    if (exists_) timer_delete(timer_);
+  }
+  Alarm(const Alarm&) = delete;
+  Alarm& operator=(const Alarm&) = delete;
+
+  /// Leaves it alone if it is set. Returns whether it will ring.
+  bool set(int milliseconds) {
+    const itimerspec once = {{}, {milliseconds / 1'000, milliseconds % 1'000 * 1'000'000L}};
+    if (exists_ && !is_alarm_set.exchange(true)) exists_ = timer_settime(timer_, 0, &once, nullptr) == 0;
+    return exists_;
+  }
+
+  void clear() {
+    const itimerspec never = {};
+    if (exists_ && is_alarm_set) timer_settime(timer_, 0, &never, nullptr);
+    is_alarm_set = false;
+  }
+
+ private:
+  timer_t timer_ = {};
+  bool exists_;
+};
+
+Alarm& alarm_of_thread() {
+  thread_local Alarm alarm;
+  return alarm;
+}
+
+}  // namespace
+
+std::optional<seccomp_notif> wait_for_call(int listener, int milliseconds) {
+  received_call = {};
+  if (!alarm_of_thread().set(milliseconds) || ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &received_call) != 0)
+    return {};
+  return received_call;
+}
+
+void stop_waiting_for_calls() { alarm_of_thread().clear(); }
+
+}  // namespace hearsay::host

@@ -1,0 +1,358 @@
+#include "host/node.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <csignal>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <map>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+#include "base/check.hpp"
+#include "base/errors.hpp"
+#include "base/free_memory.hpp"
+#include "host/last_words.hpp"
+#include "host/launch.hpp"
+#include "host/own_files.hpp"
+#include "host/proc.hpp"
+#include "host/supervisor.hpp"
+#include "host/tracer.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// Skips wrappers, such as pyenv's python3, which run dozens of programs before the real one. The first node
+/// in virtual time shows which program is the real one. All other nodes start that directly.
+class Shortcuts {
+ public:
+  bool knows(const Command& command) {
+    const std::lock_guard lock(mutex_);
+    return known_.contains(command);
+  }
+  std::optional<Launch> find(const Command& command) {
+    const std::lock_guard lock(mutex_);
+    const auto found = known_.find(command);
+    return found == known_.end() ? std::nullopt : found->second;
+  }
+  void add(const Command& command, const std::optional<Launch>& launch) {
+    const std::lock_guard lock(mutex_);
+    known_.emplace(command, launch);
+  }
+
+ private:
+  std::mutex mutex_;
+  std::map<Command, std::optional<Launch>> known_;  // nothing: the command must run for each node
+};
+
+Shortcuts& shortcuts() {
+  static Shortcuts shortcuts;
+  return shortcuts;
+}
+
+/// A pipe: its reading and its writing end. Throws CannotRun.
+std::array<Descriptor, 2> open_pipe() {
+  std::array<int, 2> ends = {};
+  if (pipe2(ends.data(), O_CLOEXEC) != 0)
+    throw CannotRun(fmt::format("cannot open a pipe for a node: {}", std::strerror(errno)));
+  return {Descriptor(ends[0]), Descriptor(ends[1])};
+}
+
+}  // namespace
+
+Node::Node(Setup setup) : setup_(std::move(setup)) {}
+
+Node::~Node() { kill(); }
+
+/// The program gets its input only after it has started, so all nodes start alike.
+void Node::start(Tick now) {
+  const std::string input(standard_.unsent());
+  standard_ = {};
+  launch(now);
+  if (supervisor_ && setup_.network == nullptr && !shortcuts().knows(setup_.command)) find_shortcut(now);
+  constexpr std::uint64_t kWeightOfStart = 4;
+  if (supervisor_ && setup_.calls != nullptr) *setup_.calls += kWeightOfStart * supervisor_->machine().calls;
+  if (!input.empty()) standard_.give(input);
+}
+
+/// If the command ran other programs first, looks whether they can be skipped. They may give each node
+/// something of its own, such as a random folder or a name. To see that, the command runs again with other
+/// random numbers and another folder.
+void Node::find_shortcut(Tick now) {
+  const Machine& machine = supervisor_->machine();
+  if (machine.processes.size() != 1 || machine.ended_count == 0) return;
+  const std::optional<Launch> first = launch_of(process_, setup_.folder);
+  if (!first) return;
+  kill();
+  const std::string own = std::exchange(setup_.folder, setup_.folder + "-again");
+  make_folders(setup_.folder, setup_.folder);
+  launch(now);
+  const bool is_same = launch_of(process_, setup_.folder) == with_folder(*first, setup_.folder);
+  shortcuts().add(setup_.command, is_same ? first : std::nullopt);
+  kill();
+  remove_tree(std::exchange(setup_.folder, own));
+  setup_.life -= 2;  // this node starts in the same way as all others
+  launch(now);
+}
+
+void Node::launch(Tick now) {
+  const bool has_network = setup_.network != nullptr;
+  HEARSAY_CHECK(!has_network || setup_.randomness, "a virtual network needs virtual time");
+  const Descriptor log = has_network ? Descriptor() : open_to_write(setup_.log, O_APPEND);
+  if (!log && !has_network)
+    throw CannotRun(fmt::format("{}: cannot open the log of a node: {}", setup_.log, std::strerror(errno)));
+  auto [their_input, our_input] = open_pipe();
+  auto [our_output, their_output] = open_pipe();
+  for (const Descriptor* ours : {&our_input, &our_output}) fcntl(ours->number(), F_SETFL, O_NONBLOCK);
+  standard_.connect(std::move(our_input), std::move(our_output));
+  std::optional<Filter> filter;
+  if (setup_.randomness)
+    filter.emplace(Filter::Traps{setup_.traps_writes, has_network, setup_.traps_files,
+                                 setup_.command.container != nullptr});
+  if (filter && setup_.has_debugger) filter->admit_debuggers();
+  // A script may start a node that finds files in its folder in another way.
+  std::optional<Launch> shortcut = filter && !has_network ? shortcuts().find(setup_.command) : std::nullopt;
+  if (std::error_code error; shortcut && !std::filesystem::is_empty(setup_.folder, error)) shortcut.reset();
+  process_ =
+      host::start(shortcut ? std::vector{with_folder(*shortcut, setup_.folder)}
+                           : launches_of(setup_.command, setup_.folder),
+                  {their_input.number(), their_output.number(), (has_network ? their_output : log).number()},
+                  filter ? &*filter : nullptr, setup_.private_paths.get());
+  if (!filter) return;
+  if (is_traced_) tracer_ = std::make_unique<Tracer>(std::vector{process_}, process_);
+  Files files;
+  files.set(STDIN_FILENO, std::make_shared<File>(File{File::Kind::input, std::move(their_input)}));
+  files.set(STDOUT_FILENO, std::make_shared<File>(File{File::Kind::output, std::move(their_output)}));
+  if (has_network) files.set(STDERR_FILENO, files.known(STDOUT_FILENO));
+  supervisor_ = std::make_unique<Supervisor>(
+      Machine{standard_, filter->listener(), setup_.randomness->with(setup_.life++), filter->holds_signals(),
+              setup_.network, setup_.is_client, setup_.has_debugger, setup_.disk,
+              kDateOfBoot + setup_.clock_step * 1000, setup_.folder, setup_.hangs_after * 1000,
+              setup_.absent},
+      process_, std::move(files), setup_.is_abandoned);
+  supervisor_->machine().stalls = setup_.stalls;
+  supervisor_->machine().container = setup_.command.container;
+  supervisor_->machine().process_of_server = setup_.process_of_server;
+  if (setup_.command.container) supervisor_->machine().processes.front()->ids = setup_.command.container->ids;
+  supervisor_->machine().traces.begins = setup_.begins_trace;
+  supervisor_->run(now);
+}
+
+void Node::run(Tick now) {
+  if (!supervisor_) {
+    standard_.flush();
+    return standard_.drain();
+  }
+  const std::uint64_t before = supervisor_->machine().calls;
+  supervisor_->run(now);
+  if (setup_.calls != nullptr) *setup_.calls += supervisor_->machine().calls - before;
+}
+
+Tick Node::next() const {
+  if (!supervisor_ || has_stopped()) return kNever;
+  return supervisor_->has_news() ? 0 : supervisor_->next();
+}
+
+void Node::stop_after(std::function<bool(std::string_view)> stops) {
+  if (supervisor_) supervisor_->machine().stops_after = std::move(stops);
+}
+
+void Node::stop_before(std::function<bool(bool)> stops) {
+  if (supervisor_) supervisor_->machine().stops_before = std::move(stops);
+}
+
+void Node::serve_debugger() {
+  if (supervisor_) supervisor_->serve_debugger(0);
+}
+
+/// Linux gives process 1 only the signals that it expects.
+void Node::terminate() {
+  is_terminated_ = true;
+  const Container* const container = setup_.command.container.get();
+  if (container == nullptr)
+    signal(SIGTERM);
+  else if (process_ > 0 && (container->has_init || container->stop_signal == SIGKILL ||
+                            expects_signal(container->stop_signal)))
+    ::kill(process_, container->stop_signal);
+  if (supervisor_) supervisor_->machine().signalled();
+}
+
+/// A process that waits for a signal has blocked it.
+bool Node::expects_signal(int number) const {
+  std::ifstream status(fmt::format("/proc/{}/status", process_));
+  std::uint64_t expected = 0;
+  for (std::string line; std::getline(status, line);)
+    if (line.starts_with("SigCgt:") || line.starts_with("SigBlk:"))
+      expected |= std::stoull(line.substr(7), nullptr, 16);
+  return (expected >> (number - 1) & 1) != 0;
+}
+
+pid_t Node::process_to_signal(pid_t shown) {
+  if (!supervisor_) return 0;
+  Machine& machine = supervisor_->machine();
+  machine.signalled();
+  for (const auto& process : machine.processes)
+    if (process->shown_id == shown || process->id() == shown) return process->id();
+  return 0;
+}
+
+void Node::step_clock(Duration step) {
+  setup_.clock_step += step;
+  if (supervisor_) supervisor_->step_clock(step * 1000);
+}
+
+void Node::set_stalls(std::vector<Stall> stalls) {
+  setup_.stalls = std::move(stalls);
+  if (!supervisor_) return;
+  Machine& machine = supervisor_->machine();
+  machine.stalls = setup_.stalls;
+  for (const auto& thread : machine.threads)
+    if (thread->is_late && machine.stalls.empty()) {  // no thread stays late beyond the last fault
+      thread->wait.until = machine.now;
+      *machine.has_news = true;
+    }
+}
+
+pid_t Node::main_process() const {
+  if (!supervisor_ || supervisor_->machine().processes.empty()) return process_;
+  const auto& all = supervisor_->machine().processes;
+  const auto found = std::ranges::find_if(all, [](const auto& each) { return each->files.sockets() > 0; });
+  return (found == all.end() ? all.back() : *found)->id();
+}
+
+bool Node::has_stopped() const { return supervisor_ && supervisor_->machine().has_stopped; }
+
+/// Some of its processes may have a group of their own. In real time, only its descendants are known.
+void Node::signal(int number) const {
+  if (process_ <= 0) return;
+  std::vector<pid_t> all;
+  if (supervisor_) {
+    for (const auto& process : supervisor_->machine().processes) all.push_back(process->id());
+  } else {
+    all = children_of(process_);
+    for (std::size_t i = 0; i < all.size(); ++i)
+      std::ranges::copy(children_of(all[i]), std::back_inserter(all));
+  }
+  std::erase_if(all, [this](pid_t process) { return getpgid(process) == process_; });
+  ::kill(-process_, number);
+  for (const pid_t process : all) ::kill(process, number);
+}
+
+void Node::pause() const { signal(SIGSTOP); }
+void Node::resume() const { signal(SIGCONT); }
+
+/// A program that runs as another user is left behind. It may end when nobody writes to it.
+void Node::kill() {
+  if (tracer_) stack_ = std::exchange(tracer_, nullptr)->finish();
+  signal(SIGKILL);
+  const bool is_ours = process_ > 0 && ::kill(process_, SIGKILL) == 0;
+  supervisor_.reset();
+  if (const pid_t process = std::exchange(process_, 0); is_ours) waitpid(process, nullptr, 0);
+  standard_ = {};
+}
+
+std::optional<Ending> Node::ending() {
+  constexpr std::uint64_t kAtOnce = 10;  // calls
+  if (standard_.untaken().size() > kMostLine) {
+    kill();
+    return Ending{Ending::By::breach, fmt::format("wrote a line of more than {} MiB", kMostLine >> 20)};
+  }
+  if (setup_.network != nullptr ? !server_has_ended() : !standard_.has_ended()) return {};
+  if (const Machine* machine = supervisor_ ? &supervisor_->machine() : nullptr;
+      machine != nullptr && machine->refused_io_uring != 0 &&
+      machine->calls - machine->refused_io_uring < kAtOnce)
+    throw NotVirtual("it insists on io_uring; let it fall back on epoll, as most libraries do");
+  const std::string half =
+      standard_.untaken().empty() || setup_.network != nullptr ? "" : ", in the middle of a line";
+  Ending ending = reap();
+  ending.words += half;
+  return ending;
+}
+
+std::vector<Ending> Node::take_ends() {
+  return supervisor_ ? std::exchange(supervisor_->machine().ends, {}) : std::vector<Ending>();
+}
+
+std::vector<TraceLine> Node::take_trace_lines() {
+  return supervisor_ ? std::exchange(supervisor_->machine().traces.lines, {}) : std::vector<TraceLine>();
+}
+
+void Node::trace() {
+  if (std::exchange(is_traced_, true) || !supervisor_) return;
+  std::vector<pid_t> threads;
+  for (const auto& thread : supervisor_->machine().threads) threads.push_back(thread->id);
+  tracer_ = std::make_unique<Tracer>(threads, process_);
+}
+
+std::vector<Frame> Node::take_stack(bool hangs) {
+  is_traced_ = false;
+  if (!tracer_) return std::exchange(stack_, {});
+  const std::unique_ptr<Tracer> tracer = std::move(tracer_);
+  const Thread* const looping = hangs ? supervisor_->looping_thread() : nullptr;
+  if (looping == nullptr) return tracer->finish();
+  return tracer->finish(looping->id, [&] { supervisor_->release(*looping); });
+}
+
+/// A server may close its output, or leave its work to a child. A container ends with its first process.
+bool Node::server_has_ended() const {
+  if (!supervisor_) return false;
+  const Machine& machine = supervisor_->machine();
+  if (machine.processes.empty() || (machine.container && std::ranges::count(machine.ended, process_) > 0))
+    return true;
+  siginfo_t end = {};
+  return !is_terminated_ && std::ranges::count(machine.ended, process_) > 0 &&
+         waitid(P_PID, static_cast<id_t>(process_), &end, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+         end.si_status != 0;
+}
+
+/// Call this when the program closed its output. Waits briefly for its exit, else kills it. Returns how it
+/// ended.
+Ending Node::reap() {
+  int status = 0;
+  for (int waits = 0; waits < 100 && waitpid(process_, &status, WNOHANG) == 0; ++waits) {
+    if (waits == 99) {
+      kill();
+      return {Ending::By::breach, "closed its standard output"};
+    }
+    usleep(1000);
+  }
+  signal(SIGKILL);  // kills the processes that it started
+  process_ = 0;
+  kill();
+  return Ending::of_wait(status);
+}
+
+Duration Node::work() const { return processor_time_of(process_); }
+
+bool Node::may_have_new_files() {
+  return !supervisor_ || std::exchange(supervisor_->machine().creates_files, false);
+}
+
+Node::Usage Node::usage() const {
+  if (!supervisor_) return {};
+  Usage all = {.threads = supervisor_->machine().threads.size()};
+  for (const auto& process : supervisor_->machine().processes) {
+    const std::size_t sockets = process->files.sockets();
+    all.sockets += sockets;
+    all.files += std::max(descriptors_of(process->id()), sockets) - sockets;
+    all.memory += static_cast<std::uint64_t>(memory_of_its_own(process->id()));
+  }
+  return all;
+}
+
+int Node::port() const { return port_of(process_); }
+
+std::string Node::last_words() const {
+  std::ifstream log(setup_.log);
+  return last_words_in(log);
+}
+
+}  // namespace hearsay::host

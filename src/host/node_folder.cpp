@@ -1,0 +1,118 @@
+#include "host/node_folder.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <iterator>
+#include <system_error>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/text.hpp"
+#include "host/own_files.hpp"
+
+namespace hearsay::host {
+
+namespace fs = std::filesystem;
+
+bool is_within(const fs::path& path, const fs::path& folder) {
+  return std::mismatch(folder.begin(), folder.end(), path.begin(), path.end()).first == folder.end();
+}
+
+NodeFolder::NodeFolder(Path path, const std::vector<std::string>& private_paths, Path root)
+    : path_(std::move(path)), root_(std::move(root)) {
+  std::set<Path> all;
+  for (const std::string& each : private_paths) {
+    const std::optional<Path> canonical = resolved(each);
+    if (!canonical)
+      throw CannotRun(fmt::format("\"private\" in [nodes]: {} has a loop of links", quote(each)));
+    all.insert(*canonical);
+  }
+  for (const Path& each : all)
+    if (!private_above(each)) private_paths_.insert(each);
+}
+
+std::optional<fs::path> NodeFolder::private_above(const Path& seen) const {
+  const auto found =
+      std::ranges::find_if(private_paths_, [&](const Path& each) { return is_within(seen, each); });
+  return found == private_paths_.end() ? std::nullopt : std::optional(*found);
+}
+
+/// No private path hides the folder of the run.
+std::optional<fs::path> NodeFolder::place_of(const Path& seen) const {
+  if (is_within(seen, path_)) return seen;
+  if (is_within(seen, of_run()) || !private_above(seen)) return {};
+  return inside(seen);
+}
+
+std::string NodeFolder::name_of(const Path& place) const {
+  const Path seen = "/" / place.lexically_relative(path_ / "private");
+  return private_above(seen) ? seen : place.lexically_relative(path_);
+}
+
+/// The canonical form of an absolute path, as programs see it. Its end may be missing. Nothing if its links
+/// form a loop.
+std::optional<fs::path> NodeFolder::resolved(const Path& seen) const {
+  return resolved_path(seen,
+                       [this](const Path& at) { return place_of(at).value_or(root_ / at.relative_path()); });
+}
+
+/// A new place is as open as the real folder, such as /tmp. If it hides the folder of the run, it gets the
+/// folder on which that is mounted.
+std::vector<fs::path> NodeFolder::make() const {
+  std::vector<Path> made = make_folders(of_run(), path_);
+  const auto make_inside = [&](const Path& seen) {
+    const std::vector<Path> more = make_folders(of_run(), inside(seen));
+    made.insert(made.end(), more.begin(), more.end());
+    return !more.empty();
+  };
+  for (const Path& each : private_paths_)
+    if (std::error_code error; !fs::is_regular_file(fs::symlink_status(inside(each), error)) &&
+                               make_inside(each) && fs::is_directory(each, error))
+      fs::permissions(inside(each), fs::status(each, error).permissions(), fs::perm_options::add, error);
+  if (private_above(of_run())) make_inside(of_run());
+  return made;
+}
+
+bool NodeFolder::has(const std::string& name) const {
+  const std::optional<Path> seen = resolved(path_ / name);
+  std::error_code error;
+  return seen && fs::exists(place_of(*seen).value_or(*seen), error);
+}
+
+/// Only the node can have made a link among its own files. Links above them belong to the real machine.
+fs::path NodeFolder::place_to_write(const std::string& name) const {
+  Path at;
+  bool is_replaced = false;
+  for (const Path& part : path_ / name) {
+    at /= part;
+    if (is_replaced) continue;
+    const std::optional<Path> target = resolved(at);
+    is_replaced = !target || (place_of(at) && !place_of(*target));
+    if (!is_replaced) at = *target;
+  }
+  const std::optional<Path> place = place_of(at);
+  if (!place) throw CannotRun(fmt::format("the file {} of a node lies below no private path", quote(name)));
+  return *place;
+}
+
+std::vector<fs::path> NodeFolder::write(const std::string& name, std::string_view text) const {
+  const Path place = place_to_write(name);
+  std::vector<Path> made = make_folders(of_run(), place.parent_path());
+  const Writable folder(place.parent_path());
+  const Writable old(place);
+  const Descriptor file = open_to_write(place, O_TRUNC);
+  for (ssize_t count = 0; file && !text.empty(); text.remove_prefix(static_cast<std::size_t>(count)))
+    if (count = ::write(file.number(), text.data(), text.size()); count <= 0) break;
+  if (!file || !text.empty())
+    throw CannotRun(
+        fmt::format("the file {} of a node cannot be written: {}", quote(name), std::strerror(errno)));
+  made.push_back(place);
+  return made;
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,128 @@
+#include "host/own_files.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <deque>
+#include <system_error>
+
+#include "base/errors.hpp"
+#include "base/unicode.hpp"
+
+namespace hearsay::host {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Of a link, it opens the link itself.
+Descriptor handle_in(const Descriptor& folder, const fs::path& name, int flags = 0) {
+  if (!folder) return {};
+  return Descriptor(openat(folder.number(), name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC | flags));
+}
+
+/// Whether a write to this file would change one that is elsewhere, too.
+bool is_link(const struct stat& is) {
+  return S_ISLNK(is.st_mode) || (S_ISREG(is.st_mode) && is.st_nlink > 1);
+}
+
+/// Returns the mode that it had; nothing: it needs no other. A node may have given the file to another user.
+std::optional<mode_t> allow_all(const Descriptor& handle) {
+  struct stat is = {};
+  if (!handle || fstat(handle.number(), &is) != 0 || is_link(is)) return {};
+  const int needed = S_ISDIR(is.st_mode) ? R_OK | W_OK | X_OK : W_OK;
+  if (access(handle.path().c_str(), needed) == 0 || chmod(handle.path().c_str(), ACCESSPERMS) != 0) return {};
+  return is.st_mode & ALLPERMS;
+}
+
+void remove_in(const Descriptor& folder, const fs::path& name) {
+  if (!folder || unlinkat(folder.number(), name.c_str(), 0) == 0) return;
+  const Descriptor inner = handle_in(folder, name, O_DIRECTORY);
+  if (!inner) return;
+  allow_all(inner);
+  std::error_code error;
+  for (const fs::path& each :
+       std::vector<fs::path>(fs::directory_iterator(inner.path(), error), fs::directory_iterator()))
+    remove_in(inner, each.filename());
+  unlinkat(folder.number(), name.c_str(), AT_REMOVEDIR);
+}
+
+void make_one_folder(const fs::path& path, mode_t mode) {
+  const Descriptor folder = open_folder(path.parent_path());
+  const fs::path name = path.filename();
+  if (struct stat is = {};
+      folder && fstatat(folder.number(), name.c_str(), &is, AT_SYMLINK_NOFOLLOW) == 0 && S_ISLNK(is.st_mode))
+    unlinkat(folder.number(), name.c_str(), 0);
+  if (folder && mkdirat(folder.number(), name.c_str(), mode) == 0) return;
+  throw CannotRun(
+      fmt::format("{}: cannot make a folder there: {}", printable(path.string()), std::strerror(errno)));
+}
+
+}  // namespace
+
+std::optional<fs::path> resolved_path(const fs::path& seen,
+                                      const std::function<fs::path(const fs::path&)>& place_of) {
+  constexpr int kMostLinks = 40;  // as in Linux
+  std::deque<fs::path> left(seen.begin(), seen.end());
+  fs::path at;
+  for (int links = 0; !left.empty();) {
+    const fs::path name = std::move(left.front());
+    left.pop_front();
+    if (name.empty() || name == ".") continue;
+    at = name == ".." ? at.parent_path() : at / name;
+    std::error_code is_no_link;
+    const fs::path target = fs::read_symlink(place_of(at), is_no_link);
+    if (is_no_link) continue;
+    if (++links > kMostLinks) return {};
+    at = at.parent_path();
+    left.insert(left.begin(), target.begin(), target.end());
+  }
+  return at;
+}
+
+Descriptor open_folder(const fs::path& path) {
+  Descriptor folder(open(path.is_absolute() ? "/" : ".", O_PATH | O_CLOEXEC));
+  for (const fs::path& name : path.relative_path()) folder = handle_in(folder, name, O_DIRECTORY);
+  return folder;
+}
+
+std::vector<fs::path> make_folders(const fs::path& base, const fs::path& path) {
+  if (open_folder(path)) return {};
+  if (path == base) {
+    make_one_folder(path, S_IRWXU);
+    return {path};
+  }
+  std::vector<fs::path> made = make_folders(base, path.parent_path());
+  const Writable parent(path.parent_path());
+  make_one_folder(path, ACCESSPERMS);
+  made.push_back(path);
+  return made;
+}
+
+/// Without O_NONBLOCK, a named pipe would make us wait for ever.
+Descriptor open_to_write(const fs::path& path, int flags) {
+  const Descriptor folder = open_folder(path.parent_path());
+  if (!folder) return {};
+  const fs::path name = path.filename();
+  if (struct stat is = {}; fstatat(folder.number(), name.c_str(), &is, AT_SYMLINK_NOFOLLOW) == 0 &&
+                           is_link(is) && unlinkat(folder.number(), name.c_str(), 0) != 0)
+    return {};
+  Descriptor file(openat(folder.number(), name.c_str(),
+                         O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC | flags, DEFFILEMODE));
+  if (file) fcntl(file.number(), F_SETFL, flags);
+  return file;
+}
+
+void remove_tree(const fs::path& path) { remove_in(open_folder(path.parent_path()), path.filename()); }
+
+Writable::Writable(const fs::path& path)
+    : handle_(handle_in(open_folder(path.parent_path()), path.filename())), before_(allow_all(handle_)) {}
+
+Writable::~Writable() {
+  if (before_) chmod(handle_.path().c_str(), *before_);
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,52 @@
+#pragma once
+
+// Changes files that nodes can reach, too. A node may leave a link anywhere among them, so nothing here
+// follows a link, in any part of a path. So a path must have been canonical before a node ran.
+
+#include <sys/types.h>
+
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "host/descriptor.hpp"
+
+namespace hearsay::host {
+
+/// Returns the canonical form of an absolute path, as a program sees it whose files lie where `place_of`
+/// says. Its end may be missing. Returns nothing if its links form a loop.
+std::optional<std::filesystem::path> resolved_path(
+    const std::filesystem::path& seen,
+    const std::function<std::filesystem::path(const std::filesystem::path&)>& place_of);
+
+/// Opens a folder with O_PATH. If that fails, errno says why.
+Descriptor open_folder(const std::filesystem::path& path);
+
+/// Makes `base`, for this user alone, and the folders from there to `path`. A folder takes the place of a
+/// link. Returns the new ones. Throws CannotRun.
+std::vector<std::filesystem::path> make_folders(const std::filesystem::path& base,
+                                                const std::filesystem::path& path);
+
+/// Opens a file to write, with these further flags. A new file takes the place of a link, and of a file that
+/// has another name, too. If that fails, errno says why.
+Descriptor open_to_write(const std::filesystem::path& path, int flags);
+
+/// Removes a file, a link, or a folder with all that it has, also if that is read-only.
+void remove_tree(const std::filesystem::path& path);
+
+/// While this exists, we can change a folder or a file, whatever its mode. Links and files with several
+/// names stay as they are.
+class Writable {
+ public:
+  explicit Writable(const std::filesystem::path& path);
+  ~Writable();
+  Writable(const Writable&) = delete;
+  Writable& operator=(const Writable&) = delete;
+
+ private:
+  Descriptor handle_;
+  std::optional<mode_t> before_;
+};
+
+}  // namespace hearsay::host

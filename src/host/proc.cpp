@@ -1,0 +1,118 @@
+#include "host/proc.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <numeric>
+#include <set>
+#include <sstream>
+#include <system_error>
+
+namespace hearsay::host {
+
+std::string read_small_file(const std::string& path) {
+  const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (file < 0) return "";
+  std::array<char, 8192> bytes;
+  const ssize_t count = read(file, bytes.data(), bytes.size());
+  close(file);
+  return {bytes.data(), static_cast<std::size_t>(std::max<ssize_t>(count, 0))};
+}
+
+std::string value_in(std::string_view text, std::string_view key) {
+  const std::size_t line = text.starts_with(key) ? 0 : text.find("\n" + std::string(key));
+  if (line == std::string_view::npos) return "";
+  text.remove_prefix(text.find(key, line) + key.size());
+  text = text.substr(0, text.find('\n'));
+  return std::string(text.substr(std::min(text.find_first_not_of(" \t"), text.size())));
+}
+
+Status status_of(pid_t thread) {
+  const std::string text = read_small_file(fmt::format("/proc/{}/status", thread));
+  if (text.empty()) return {};
+  const auto number = [&](std::string_view key, int base) {
+    return std::strtoull(value_in(text, key).c_str(), nullptr, base);
+  };
+  return {.state = value_in(text, "State:")[0],
+          .name = value_in(text, "Name:"),
+          .pending = number("SigPnd:", 16) | number("ShdPnd:", 16),
+          .blocked = number("SigBlk:", 16),
+          .handled = number("SigCgt:", 16) | number("SigIgn:", 16),
+          .process = static_cast<pid_t>(number("Tgid:", 10)),
+          .is_traced = number("TracerPid:", 10) != 0};
+}
+
+int wait_status_of(pid_t process) {
+  const std::string text = read_small_file(fmt::format("/proc/{}/stat", process));
+  return static_cast<int>(std::strtol(text.c_str() + (text.rfind(' ') + 1), nullptr, 10));
+}
+
+/// The file ends with the stack pointer and the program counter.
+std::uint64_t stack_pointer_of(pid_t thread) {
+  std::ifstream file(fmt::format("/proc/{}/syscall", thread));
+  const std::vector<std::string> words(std::istream_iterator<std::string>(file), {});
+  return words.size() < 3 ? 0 : std::strtoull(words[words.size() - 2].c_str(), nullptr, 16);
+}
+
+std::vector<pid_t> children_of(pid_t process) {
+  std::vector<pid_t> all;
+  std::error_code error;
+  for (const auto& thread :
+       std::filesystem::directory_iterator(fmt::format("/proc/{}/task", process), error)) {
+    std::ifstream children(thread.path() / "children");
+    for (pid_t child = 0; children >> child;) all.push_back(child);
+  }
+  return all;
+}
+
+Duration processor_time_of(pid_t process) {
+  std::ifstream file(fmt::format("/proc/{}/stat", process));
+  std::string text;
+  std::getline(file, text);
+  const std::size_t name_end = text.rfind(')');  // a name may contain ')'
+  if (name_end == std::string::npos) return 0;
+  std::istringstream fields(text.substr(name_end + 1));
+  constexpr int kBefore = 11;  // fields between the name and utime, stime, cutime and cstime
+  std::string skipped;
+  for (int i = 0; i < kBefore; ++i) fields >> skipped;
+  Duration ticks[4] = {};
+  for (Duration& each : ticks) fields >> each;
+  return std::accumulate(std::begin(ticks), std::end(ticks), Duration{0}) * kSecond / sysconf(_SC_CLK_TCK);
+}
+
+std::size_t descriptors_of(pid_t process) {
+  std::error_code error;
+  return static_cast<std::size_t>(
+      std::distance(std::filesystem::directory_iterator(fmt::format("/proc/{}/fd", process), error), {}));
+}
+
+int port_of(pid_t process) {
+  const std::string folder = fmt::format("/proc/{}/", process);
+  std::set<std::string> sockets;
+  std::error_code error;
+  for (const auto& file : std::filesystem::directory_iterator(folder + "fd", error)) {
+    const std::string target = std::filesystem::read_symlink(file, error);
+    if (target.starts_with("socket:[")) sockets.insert(target.substr(8, target.size() - 9));
+  }
+  for (const char* table : {"net/tcp", "net/tcp6"}) {
+    std::ifstream lines(folder + table);
+    for (std::string line; std::getline(lines, line);) {
+      std::istringstream words(line);
+      std::string word[10];
+      for (std::string& each : word) words >> each;
+      const bool listens = word[3] == "0A";
+      if (listens && sockets.contains(word[9]))
+        return std::stoi(word[1].substr(word[1].find(':') + 1), nullptr, 16);
+    }
+  }
+  return 0;
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,51 @@
+#include "host/python_runtime.hpp"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <sstream>
+#include <string>
+
+#include "host/backtrace.hpp"
+#include "host/proc.hpp"
+#include "host/process.hpp"
+
+namespace hearsay::host {
+
+namespace {
+
+/// Whether the options of Python have -m.
+bool runs_a_module(pid_t process) {
+  std::istringstream words(read_small_file(fmt::format("/proc/{}/cmdline", process)));
+  std::string word;
+  std::getline(words, word, '\0');
+  while (std::getline(words, word, '\0') && word.starts_with('-'))
+    if (word.starts_with("-m") || (!word.starts_with("--") && word.ends_with('m'))) return true;
+  return false;
+}
+
+}  // namespace
+
+bool is_python(std::string_view program) {
+  return program.substr(program.rfind('/') + 1).starts_with("python");
+}
+
+/// In a script, only `sys.exit` leads to Py_Exit, which never returns. So its address on the stack is proof
+/// enough, and the stack need not be unwound. In a module, only an uncaught exception prints Python's own
+/// frames.
+bool is_in_sys_exit(const Thread& thread, Nanos now) {
+  constexpr std::size_t kWords = 64;
+  if (runs_a_module(thread.process->id())) {
+    const LastOutput output = thread.process->output.lines(now, thread.id);
+    return std::ranges::none_of(output.lines(), [](std::string_view line) {
+      return line.ends_with(", in _run_module_as_main") ||
+             line.find(", in _bootstrap") != std::string_view::npos;
+    });
+  }
+  Backtrace words(kWords);
+  thread.process->read(stack_pointer_of(thread.id), words.data(), kWords * sizeof(Backtrace::value_type));
+  for (std::uint64_t& word : words) --word;  // The call is the last instruction of its function.
+  return std::ranges::any_of(frames_of(thread.id, words),
+                             [](const Frame& frame) { return frame.function == "Py_Exit"; });
+}
+
+}  // namespace hearsay::host

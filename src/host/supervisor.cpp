@@ -1,0 +1,316 @@
+// Threads take turns: a call comes, its handler answers, and the next thread goes on.
+
+#include "host/supervisor.hpp"
+
+#include <fmt/format.h>
+#include <linux/sched.h>
+#include <sys/ioctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <sys/syscall.h>
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cmath>
+#include <utility>
+
+#include "host/errors.hpp"
+#include "host/go_runtime.hpp"
+#include "host/net/stack.hpp"
+#include "host/next_call.hpp"
+#include "host/syscalls/disk.hpp"
+#include "host/syscalls/files.hpp"
+#include "host/syscalls/network/network.hpp"
+#include "host/syscalls/table.hpp"
+#include "host/syscalls/timers.hpp"
+
+namespace hearsay::host {
+
+Supervisor::Supervisor(Machine machine, pid_t process, Files files, std::function<bool()> is_abandoned)
+    : machine_(std::move(machine)),
+      first_process_(process),
+      is_abandoned_(std::move(is_abandoned)),
+      turns_(machine_.randomness.with("turns").block(0, 0, 0, 0)[0]) {
+  machine_.processes.push_back(std::make_unique<Process>(process, machine_.randomness.with(0)));
+  output_ = files.known(STDOUT_FILENO);
+  machine_.processes[0]->files = std::move(files);
+  machine_.threads.push_back(
+      std::make_unique<Thread>(Thread{.id = process, .process = machine_.processes[0].get()}));
+}
+
+/// Orphans among the node's processes are children of this process.
+Supervisor::~Supervisor() {
+  stop_waiting_for_calls();
+  for (const auto& process : machine_.processes) process->kill();
+  for (const auto& process : machine_.processes) process->wait_for_end();
+  for (const auto& process : machine_.processes) machine_.ended.push_back(process->id());
+  for (const pid_t process : machine_.ended) waitpid(process, nullptr, WNOHANG);
+}
+
+void Supervisor::run(Tick now) {
+  End& standard = machine_.standard;
+  machine_.began = machine_.now = std::max(machine_.now, kUpAtZero + now * 1000);
+  ++happenings_;
+  first_call_ = machine_.calls;
+  silence_ = {};
+  Process* const late = has_news() ? nullptr : overslept(machine_);
+  const std::size_t written = standard.untaken().size();
+  const auto reads_input = [](const auto& thread) {
+    return thread->state == Thread::State::waiting && thread->wait.reads_input;
+  };
+  if (std::ranges::none_of(machine_.threads, reads_input)) standard.flush();
+  standard.news_seen();
+  fire_timers(machine_);
+  signal_owners(machine_);
+  work();
+  rest();
+  if (standard.is_full())
+    throw NotVirtual(fmt::format("it writes more than {} MiB without a pause", End::kMostUntaken >> 20));
+  end_instant();
+  // Work that waited for sysmon shows that the program has fewer processors than it sees.
+  for (const auto& process : machine_.processes)
+    process->needs_sysmon |= process.get() == late && standard.untaken().size() > written;
+}
+
+void Supervisor::step_clock(Nanos step) {
+  machine_.date_of_boot += step;
+  for (const auto& process : machine_.processes) process->set_date(machine_.date_of_boot);
+  for (const auto& thread : machine_.threads)
+    if (Wait& wait = thread->wait; wait.ends_at_date && wait.until != kForever) wait.until -= step;
+  step_timers(machine_, step);
+  next_ = 0;
+}
+
+bool Supervisor::has_news() const {
+  return machine_.standard.has_news() || *machine_.has_news || machine_.has_new_signals ||
+         (machine_.network != nullptr && machine_.network->hidden_work != hidden_work_);
+}
+
+void Supervisor::work() {
+  await_debugger();
+  while (!machine_.processes.empty() && !machine_.has_stopped) {
+    if (is_running())
+      hear_call();
+    else if (machine_.has_new_signals)
+      notice_signals();
+    else if (std::exchange(machine_.has_written, false))
+      count_work();
+    else if (!give_turn() && !machine_.has_written)
+      return;
+  }
+}
+
+void Supervisor::count_work() {
+  ++machine_.calls;
+  ++happenings_;
+}
+
+void Supervisor::rest() {
+  machine_.standard.flush();
+  machine_.standard.drain(output_.expired());
+  if (machine_.network != nullptr && machine_.processes.empty()) machine_.standard.end_line();
+  *machine_.has_news = machine_.has_new_signals = false;
+  if (net::Stack* network = machine_.network; network != nullptr && network->hidden_work) {
+    if (machine_.calls > first_call_) ++*network->hidden_work;
+    hidden_work_ = network->hidden_work;
+  }
+  wake_needed_sysmons(machine_);
+  Nanos next = kForever;
+  for (const auto& thread : machine_.threads)
+    if (thread->state == Thread::State::waiting) next = std::min(next, thread->wait.until);
+  for (const Timer& timer : machine_.timers) next = std::min(next, timer.at);
+  next_ = next == kForever || machine_.has_stopped ? kNever : (next - kUpAtZero + 999) / 1000;
+}
+
+// ---- Calls come.
+
+bool Supervisor::is_running(const Thread* except) const {
+  return birth_ || std::ranges::any_of(machine_.threads, [except](const auto& thread) {
+           return thread->state == Thread::State::running && thread.get() != except;
+         });
+}
+
+void Supervisor::hear_call() {
+  if (!early_calls_.empty()) {
+    const seccomp_notif call = early_calls_.back();
+    early_calls_.pop_back();
+    return hear(call);
+  }
+  if (silence_.in_a_row == 0 && !machine_.has_debugger)
+    if (const std::optional<seccomp_notif> call = wait_for_call(machine_.listener.number(), kPatience))
+      return hear(*call);
+  watched_.assign(1, {machine_.listener.number(), POLLIN, 0});
+  for (const auto& process : machine_.processes) watched_.push_back({process->handle(), POLLIN, 0});
+  if (poll(watched_.data(), watched_.size(), kPatience) == 0) return bear_silence();
+  if ((watched_[0].revents & POLLIN) == 0) return forget_ended();
+  seccomp_notif call = {};
+  if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_RECV, &call) == 0 &&
+      !(machine_.has_debugger && takes_back(call)))
+    hear(call);
+}
+
+/// While several threads run, the order of their calls is chance. So no handler sees a call until all others
+/// have stopped.
+void Supervisor::hear(const seccomp_notif& call) {
+  silence_.in_a_row = 0;
+  count_work();
+  count_call(call.data.nr);
+  const auto id = static_cast<pid_t>(call.pid);
+  const auto known = std::ranges::find(machine_.threads, id, &Thread::id);
+  Thread& thread = known == machine_.threads.end() ? add_thread(id) : **known;
+  thread.call = call;
+  thread.state = Thread::State::unhandled;
+  thread.has_signal = thread.is_late = false;
+  ++thread.calls;
+  if (!machine_.born) machine_.born = machine_.now;
+  thread.earlier_clock_reads = std::exchange(thread.clock_reads, 0);
+  if (spinner_ == &thread) spinner_ = nullptr;
+  mind_loops();
+  await_debugger();
+  if (thread.process->may_be_new()) begin_program(thread);
+  // A process that this one has just killed must end first.
+  if (machine_.has_new_signals && machine_.processes.size() > 1 && !is_running(spinner_)) notice_signals();
+  if (is_running(spinner_))
+    overlapped_ = true;
+  else if (!std::exchange(overlapped_, false) && !loses_turn(thread))
+    handle(thread);
+}
+
+/// Most races between threads show at a write: it is slow, and stands between a check and an action.
+bool Supervisor::loses_turn(const Thread& thread) {
+  constexpr unsigned kAtWrite = 3;
+  constexpr unsigned kElsewhere = 16;
+  if (machine_.threads.size() == 1 || !machine_.holds_signals || spinner_ != nullptr) return false;
+  return turns_() % (trapped_call(thread.call.data.nr, machine_.network != nullptr).is_write ? kAtWrite
+                                                                                             : kElsewhere) ==
+         0;
+}
+
+/// For how long a thread stalls before its call begins. The seed draws that apart from the turns, so a run
+/// without stalls stays the same.
+Nanos Supervisor::stall_before(const TrappedCall& row) const {
+  constexpr std::array kOthers = {SYS_read, SYS_recvfrom, SYS_recvmsg, SYS_recvmmsg, SYS_connect};
+  constexpr std::uint32_t kHalvings = 12;
+  if (machine_.stalls.empty() || machine_.now < machine_.traces.until ||
+      (!row.is_write && std::ranges::count(kOthers, row.number) == 0))
+    return 0;
+  const Key key = machine_.randomness.with("stalls").with(machine_.calls);
+  Nanos sum = 0;
+  for (std::uint32_t i = 0; i < machine_.stalls.size(); ++i)
+    if (const Block drawn = key.block(i, 0, 0, 0); std::ldexp(drawn[0], -32) < machine_.stalls[i].probability)
+      sum += machine_.stalls[i].longest * 1000 >> drawn[1] % kHalvings;
+  return sum;
+}
+
+void Supervisor::handle(Thread& thread) {
+  Call call(machine_, thread);
+  const TrappedCall& row = trapped_call(call.number(), machine_.network != nullptr);
+  thread.process->last_caller = thread.id;
+  note_synced_write(machine_);
+  note_bound_socket(machine_);
+  take_passed_files(machine_);
+  signal_owners(machine_);
+  if (const Nanos stall = std::exchange(thread.is_late, false) ? 0 : stall_before(row); stall > 0) {
+    thread.is_late = true;
+    thread.process->output.add_stall(stall);
+    return settle(thread, Answer::wait({.until = call.after(stall)}));
+  }
+  machine_.has_stopped |= machine_.stops_before && is_stop_before(call, row);
+  if (!machine_.has_stopped) mind_synced_write(call);
+  settle(thread, machine_.has_stopped ? Answer::wait({}) : row.handle(call));
+}
+
+// ---- Calls end.
+
+void Supervisor::settle(Thread& thread, const Answer& answer) {
+  if (answer.kind == Answer::Kind::wait) {
+    thread.state = Thread::State::waiting;
+    thread.wait = answer.waits;
+    thread.waits_since = machine_.calls;
+    thread.attempted = happenings_;
+    return;
+  }
+  if (answer.kind != Answer::Kind::yield) return resume(thread, answer);
+  thread.state = Thread::State::ready;
+  thread.result = answer.result;
+  if (machine_.has_new_signals) notice_signals();
+  if (!is_running(spinner_) && !give_turn(&thread)) try_turn(thread);
+}
+
+void Supervisor::resume(Thread& thread, const Answer& answer) {
+  if (machine_.has_new_signals && machine_.holds_signals) await_sleep(thread);
+  if (last_process_ != thread.process && last_process_ != nullptr)
+    machine_.now = std::max(machine_.now, last_process_->clock());
+  last_process_ = thread.process;
+  thread.state = Thread::State::running;
+  thread.has_signal = false;
+  thread.process->resume_at(machine_.now);
+  seccomp_notif_resp response = {};
+  response.id = thread.call.id;
+  if (answer.kind != Answer::Kind::give)
+    response.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
+  else if (answer.result < 0)
+    response.error = static_cast<std::int32_t>(answer.result);
+  else
+    response.val = answer.result;
+  if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response) != 0)
+    return;  // a signal ended the call or the thread
+  if (answer.kind == Answer::Kind::fork) {
+    birth_ = {thread.process, (answer.result & CLONE_THREAD) == 0};
+    if ((answer.result & CLONE_VFORK) != 0) thread.state = Thread::State::vforked;
+  } else if (answer.kind == Answer::Kind::exit) {
+    await_exit(thread);
+  } else if (answer.kind == Answer::Kind::exit_all) {
+    while (!thread.process->wait_for_end(kPatience)) machine_.standard.drain();
+    forget_ended();
+  }
+}
+
+// ---- The next thread goes on.
+
+/// Tries the threads in an order that the seed draws, until one of them goes on. Returns whether one did.
+bool Supervisor::give_turn(const Thread* not_to) {
+  candidates_.clear();
+  for (const auto& thread : machine_.threads) {
+    const bool may_end = thread->has_signal || thread->wait.until <= machine_.now ||
+                         (thread->wait.attempt != nullptr && thread->attempted != happenings_);
+    const bool may_go_on = thread->state == Thread::State::unhandled ||
+                           thread->state == Thread::State::ready ||
+                           (thread->state == Thread::State::waiting && may_end);
+    if (may_go_on && thread.get() != not_to) candidates_.push_back(thread.get());
+  }
+  while (!candidates_.empty()) {
+    if (candidates_.size() > 1) std::swap(candidates_.back(), candidates_[turns_() % candidates_.size()]);
+    Thread& thread = *candidates_.back();
+    candidates_.pop_back();
+    if (try_turn(thread)) return true;
+  }
+  return false;
+}
+
+bool Supervisor::try_turn(Thread& thread) {
+  if (thread.is_late && thread.wait.until > machine_.now) return false;  // a signal waits, too
+  if (thread.state == Thread::State::unhandled || thread.is_late) {
+    ++happenings_;
+    handle(thread);
+    return true;
+  }
+  const std::optional<Answer> answer =
+      thread.state == Thread::State::ready ? Answer::give(thread.result) : end_of_wait(thread);
+  if (answer) settle(thread, *answer);
+  return answer.has_value();
+}
+
+/// As in Linux, what the call waits for comes before its timeout, and that before a signal.
+std::optional<Answer> Supervisor::end_of_wait(Thread& thread) {
+  Call call(machine_, thread);
+  const Wait& wait = thread.wait;
+  if (wait.attempt != nullptr && std::exchange(thread.attempted, happenings_) != happenings_)
+    if (std::optional<Answer> answer = wait.attempt(call)) return answer;
+  if (wait.until <= machine_.now) return wait.on_timeout != nullptr ? wait.on_timeout(call) : Answer::give(0);
+  if (!std::exchange(thread.has_signal, false)) return {};
+  return wait.on_signal != nullptr ? wait.on_signal(call) : Answer::go_on();
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,290 @@
+#include "host/synced.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/inotify.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <climits>
+#include <cstring>
+#include <functional>
+#include <system_error>
+#include <tuple>
+
+#include "base/errors.hpp"
+#include "base/shown.hpp"
+#include "host/own_files.hpp"
+
+namespace hearsay::host {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Does not follow a symbolic link. All is 0 if there is no such file.
+struct stat status_at(const fs::path& path, int folder = AT_FDCWD) {
+  struct stat is = {};
+  fstatat(folder, path.c_str(), &is, AT_SYMLINK_NOFOLLOW);
+  return is;
+}
+
+/// Sorted, so that the same files give the same words. A link has none.
+std::set<fs::path> paths_in(const fs::path& folder) {
+  if (!S_ISDIR(status_at(folder).st_mode)) return {};
+  std::error_code error;
+  return {fs::directory_iterator(folder, error), fs::directory_iterator()};
+}
+
+/// Calls `each` with all that is in a folder and below it, a folder before what it has.
+void walk(const fs::path& folder, const std::function<void(const fs::path&)>& each) {
+  for (const fs::path& path : paths_in(folder)) {
+    each(path);
+    if (S_ISDIR(status_at(path).st_mode)) walk(path, each);
+  }
+}
+
+struct stat status_of_handle(const Descriptor& handle) {
+  struct stat is = {};
+  fstat(handle.number(), &is);
+  return is;
+}
+
+/// Leaves half of all descriptors to the rest of Hearsay.
+Descriptor handle_of(const fs::path& path) {
+  rlimit files = {};
+  getrlimit(RLIMIT_NOFILE, &files);
+  Descriptor handle(open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  if (!handle || static_cast<rlim_t>(handle.number()) < files.rlim_cur / 2) return handle;
+  errno = EMFILE;
+  return {};
+}
+
+/// It may be read-only.
+void cut_file(const fs::path& path, off_t length) {
+  const Writable file(path);
+  std::ignore = truncate(path.c_str(), length);
+}
+
+Descriptor watch_names(const fs::path& folder) {
+  Descriptor changes(inotify_init1(IN_NONBLOCK | IN_CLOEXEC));
+  return inotify_add_watch(changes.number(), folder.c_str(), IN_CREATE | IN_DELETE | IN_MOVE) < 0
+             ? Descriptor()
+             : std::move(changes);
+}
+
+/// The names that came or went since the last call. Nothing if these are not known.
+std::optional<std::set<std::string>> changed_names(const Descriptor& changes) {
+  if (!changes) return {};
+  std::optional<std::set<std::string>> names(std::in_place);
+  std::array<char, 4096> bytes = {};
+  for (ssize_t size = 0; (size = read(changes.number(), bytes.data(), bytes.size())) > 0;) {
+    inotify_event event = {};
+    for (const char* at = bytes.data(); at < bytes.data() + size; at += sizeof event + event.len) {
+      std::memcpy(&event, at, sizeof event);
+      if (event.len == 0) names.reset();
+      if (names) names->insert(at + sizeof event);
+    }
+  }
+  return names;
+}
+
+}  // namespace
+
+Synced::Synced(fs::path folder) : folder_(std::move(folder)), root_(status_at(folder_).st_ino) {
+  kept_[root_] = {.handle = handle_of(folder_), .mode = status_at(folder_).st_mode};
+  sync_all();
+}
+
+// ---- Programs sync.
+
+void Synced::sync_all() {
+  sync(folder_);
+  walk(folder_, [this](const fs::path& path) {
+    if (!S_ISLNK(status_at(path).st_mode)) sync(path);
+  });
+}
+
+bool Synced::sync(const fs::path& path, std::optional<off_t> until) {
+  struct stat is = {};
+  if (stat(path.c_str(), &is) != 0 || (!S_ISREG(is.st_mode) && !S_ISDIR(is.st_mode))) return true;
+  std::error_code is_deleted;
+  const fs::path real = fs::canonical(path, is_deleted);
+  if (!is_deleted && !keep_path(real)) return !S_ISREG(is.st_mode);
+  const auto known = kept_.find(is.st_ino);
+  off_t& length = known == kept_.end() ? nameless_[is.st_ino] : known->second.length;
+  length = std::min(is.st_size, std::max(length, until.value_or(is.st_size)));
+  if (S_ISDIR(is.st_mode) && !is_deleted) keep_names(is.st_ino, real);
+  while (!dropped_.empty()) {
+    const ino_t file = dropped_.back();
+    dropped_.pop_back();
+    forget(file);
+  }
+  return true;
+}
+
+/// Returns false if the path is not in the folder.
+bool Synced::keep_path(const fs::path& path) {
+  auto [outer, inner] = std::mismatch(folder_.begin(), folder_.end(), path.begin(), path.end());
+  if (outer != folder_.end()) return false;
+  ino_t folder = root_;
+  for (fs::path walked = folder_; inner != path.end(); ++inner) folder = keep_name(folder, walked /= *inner);
+  return true;
+}
+
+/// A rename is atomic, so the file loses the names that it no longer has.
+ino_t Synced::keep_name(ino_t folder, const fs::path& path) {
+  const struct stat is = status_at(path);
+  const Place place = {folder, path.filename()};
+  const auto [found, is_new] = kept_.try_emplace(is.st_ino);
+  Kept& file = found->second;
+  file.mode = is.st_mode;
+  if (is_new) file.handle = handle_of(path);
+  if (is_new && !file.handle) error_ = std::generic_category().message(errno);
+  if (const auto synced = nameless_.extract(is.st_ino)) file.length = synced.mapped();
+  if (file.places.contains(place)) return is.st_ino;
+  for (const Place& other : std::set(file.places))
+    if (status_at(other.second, kept_.at(other.first).handle.number()).st_ino != is.st_ino)
+      drop(other, is.st_ino);
+  std::map<std::string, ino_t>& names = kept_.at(folder).names;
+  if (const auto replaced = names.find(place.second); replaced != names.end()) drop(place, replaced->second);
+  names[place.second] = is.st_ino;
+  file.places.insert(place);
+  return is.st_ino;
+}
+
+/// A large folder is not listed each time, since a program may sync it after each new file.
+void Synced::keep_names(ino_t folder, const fs::path& path) {
+  constexpr std::size_t kLarge = 100;
+  Kept& kept = kept_.at(folder);
+  std::optional<std::set<std::string>> names = changed_names(kept.changes);
+  if (!names) {
+    names.emplace();
+    if (!kept.changes && kept.names.size() > kLarge) kept.changes = watch_names(path);
+    for (const fs::path& each : paths_in(path)) names->insert(each.filename());
+    for (const auto& [name, file] : kept.names) names->insert(name);
+  }
+  std::vector<std::string> gone;
+  for (const std::string& name : *names)
+    status_at(path / name).st_ino == 0 ? gone.push_back(name)
+                                       : static_cast<void>(keep_name(folder, path / name));
+  for (const std::string& name : gone)
+    if (const auto found = kept.names.find(name); found != kept.names.end())
+      drop({folder, name}, found->second);
+}
+
+void Synced::drop(const Place& place, ino_t file) {
+  kept_.at(place.first).names.erase(place.second);
+  kept_.at(file).places.erase(place);
+  dropped_.push_back(file);
+}
+
+/// A file that has lost its last place may only have been renamed. It then keeps its new path.
+void Synced::forget(ino_t file) {
+  const auto found = kept_.find(file);
+  if (found == kept_.end() || !found->second.places.empty()) return;
+  const Kept& kept = found->second;
+  std::error_code error;
+  const fs::path now = fs::read_symlink(kept.handle.path(), error);
+  if (status_at(now).st_ino == file)
+    keep_path(now);
+  else if (status_of_handle(kept.handle).st_nlink > 0)
+    walk(folder_, [&](const fs::path& path) {
+      if (status_at(path).st_ino == file) keep_path(path);
+    });
+  if (!kept.places.empty()) return;
+  for (const auto& [name, inner] : std::map(kept.names)) drop({file, name}, inner);
+  kept_.erase(found);
+}
+
+// ---- The power goes.
+
+void Synced::compare(const Kept& folder, const fs::path& path, const Name& name_of,
+                     std::vector<std::string>& losses) const {
+  const auto shown_path = [&](const fs::path& each) { return shown(name_of(each)); };
+
+  const std::set<fs::path> paths = paths_in(path);
+  for (const fs::path& each : paths) {
+    const struct stat is = status_at(each);
+    const auto name = folder.names.find(each.filename());
+    if (name == folder.names.end() || name->second != is.st_ino) {
+      losses.push_back((name == folder.names.end() ? "all of " : "the new ") + shown_path(each));
+    } else if (const Kept& file = kept_.at(is.st_ino); S_ISDIR(is.st_mode)) {
+      compare(file, each, name_of, losses);
+    } else if (S_ISREG(is.st_mode) && is.st_size > file.length) {
+      losses.push_back(fmt::format("{} {} of {}", file.length == 0 ? "all" : "the last",
+                                   shown_count(static_cast<std::uint64_t>(is.st_size - file.length), "byte"),
+                                   shown_path(each)));
+    }
+  }
+  for (const auto& [name, file] : folder.names)
+    if (!paths.contains(path / name)) losses.push_back("the removal of " + shown_path(path / name));
+}
+
+std::vector<std::string> Synced::losses(const Name& name) const {
+  std::vector<std::string> all;
+  compare(kept_.at(root_), folder_, name, all);
+  return all;
+}
+
+struct Synced::Rebuilt {
+  std::map<ino_t, nlink_t> names;  // how many each file has in the old folder
+  std::map<ino_t, fs::path> made;  // the first new name of each file
+  std::map<fs::path, off_t> cuts;
+};
+
+/// A file that has no name any more can only be copied. So is one that must be cut, and that has a name
+/// outside of the folder, too.
+void Synced::rebuild(const Kept& folder, const fs::path& path, Rebuilt& rebuilt) const {
+  const auto give_owner_and_mode = [](const Kept& file, const fs::path& target) {
+    const struct stat is = status_of_handle(file.handle);
+    std::ignore = lchown(target.c_str(), is.st_uid, is.st_gid);
+    if (file.mode != 0) chmod(target.c_str(), file.mode);  // 0: the node has removed its folder
+  };
+  fs::create_directory(path);
+  for (const auto& [name, number] : folder.names) {
+    const Kept& file = kept_.at(number);
+    const fs::path target = path / name;
+    const auto [first, is_first] = rebuilt.made.try_emplace(number, target);
+    const fs::path source = is_first ? fs::path(file.handle.path()) : first->second;
+    const struct stat is = status_of_handle(file.handle);
+    const bool is_cut = is_first && S_ISREG(file.mode) && is.st_size > file.length;
+    std::array<char, PATH_MAX> link = {};
+    std::error_code error;
+    if (S_ISDIR(file.mode)) {
+      rebuild(file, target, rebuilt);
+    } else if (S_ISLNK(file.mode)) {
+      if (readlinkat(file.handle.number(), "", link.data(), link.size() - 1) > 0)
+        fs::create_symlink(link.data(), target);
+    } else if ((is_cut && is.st_nlink > rebuilt.names[number]) ||
+               linkat(AT_FDCWD, source.c_str(), AT_FDCWD, target.c_str(), AT_SYMLINK_FOLLOW) != 0) {
+      if (S_ISREG(file.mode))
+        fs::copy_file(source, target, error);
+      else
+        mknod(target.c_str(), file.mode, 0);
+      if (error)
+        throw CannotRun(fmt::format("cannot restore the synced file {} after a loss of power: {}",
+                                    shown(name), error.message()));
+      give_owner_and_mode(file, target);
+    }
+    if (is_cut) rebuilt.cuts[target] = file.length;
+  }
+  give_owner_and_mode(folder, path);
+}
+
+void Synced::restore() const {
+  const fs::path anew = folder_.string() + ".synced";
+  make_folders(folder_.parent_path(), folder_.parent_path());
+  const Writable of_run(folder_.parent_path());
+  remove_tree(anew);
+  Rebuilt rebuilt;
+  walk(folder_, [&](const fs::path& path) { ++rebuilt.names[status_at(path).st_ino]; });
+  rebuild(kept_.at(root_), anew, rebuilt);
+  remove_tree(folder_);
+  for (const auto& [path, length] : rebuilt.cuts) cut_file(path, length);
+  fs::rename(anew, folder_);
+}
+
+}  // namespace hearsay::host

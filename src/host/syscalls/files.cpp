@@ -1,0 +1,257 @@
+// Calls that open, copy and close descriptors. They keep the table of files.hpp true.
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <linux/close_range.h>
+#include <linux/openat2.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
+#include <sys/inotify.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstdio>
+#include <filesystem>
+#include <fstream>
+#include <string>
+#include <utility>
+
+#include "host/command.hpp"
+#include "host/go_runtime.hpp"
+#include "host/syscalls/files.hpp"
+#include "host/syscalls/identity.hpp"
+#include "host/syscalls/network/network.hpp"
+#include "host/syscalls/table.hpp"
+
+namespace hearsay::host {
+namespace {
+
+// ---- Files that have a path.
+
+Answer open_text(Call& call, const std::string& text, int flags) {
+  Descriptor file(memfd_create("text", MFD_CLOEXEC));
+  if (file && pwrite(file.number(), text.data(), text.size(), 0) < 0) return Answer::give(-errno);
+  return give_file(call, File::Kind::plain, std::move(file), flags);
+}
+
+/// The real text, without the flags that recommend the processor's own clock. That clock is real, and cannot
+/// be trapped, since Go reads it all the time. The speed of a processor would differ from run to run.
+const std::string& text_of_processors() {
+  static const std::string text = [] {
+    std::ifstream real("/proc/cpuinfo");
+    std::string all;
+    for (std::string line; std::getline(real, line); all += line + '\n') {
+      for (const std::string_view flag :
+           {" constant_tsc", " nonstop_tsc", " tsc_reliable", " tsc_known_freq"})
+        if (const std::size_t at = line.find(flag); at != std::string::npos) line.erase(at, flag.size());
+      if (line.starts_with("cpu MHz")) line = "cpu MHz\t\t: 2000.000";
+    }
+    return all;
+  }();
+  return text;
+}
+
+/// Returns a line with a UUID of version 4.
+std::string text_of_uuid(const Block& bits) {
+  return fmt::format("{:08x}-{:04x}-4{:03x}-{:04x}-{:04x}{:08x}\n", bits[0], bits[1] >> 16, bits[1] & 0xfff,
+                     0x8000 | bits[2] >> 18, bits[2] & 0xffff, bits[3]);
+}
+
+/// Most libraries empty the file of assertions when their program starts. So the file of an earlier process
+/// gets a number, and that process keeps it.
+void keep_assertions(Machine& machine, const std::string& path, int flags) {
+  const bool empties = (flags & O_TRUNC) != 0 || (flags & (O_ACCMODE | O_APPEND)) == O_RDWR;
+  if (empties && (flags & O_CREAT) != 0 && path.starts_with(machine.folder) &&
+      path == assertions_of(machine.folder) &&
+      rename(path.c_str(), fmt::format("{}.{}", path, machine.moved_assertions + 1).c_str()) == 0)
+    ++machine.moved_assertions;
+}
+
+/// Opens /proc/ID/… for a program. Below the root or the current folder of a process, a link must lead where
+/// it does for that process. For us it would pass its private paths by.
+Descriptor open_in_proc(const std::string& path, int flags) {
+  const std::string process = path.substr(0, path.find('/', sizeof "/proc"));
+  for (const std::string& top : {process + "/root", process + "/cwd"}) {
+    if (!path.starts_with(top + '/')) continue;
+    std::error_code error;
+    const std::string seen = std::filesystem::read_symlink(top, error).string() + path.substr(top.size());
+    if (error) return {};
+    const Descriptor root(open((process + "/root").c_str(), O_PATH | O_CLOEXEC));
+    const open_how how = {static_cast<std::uint32_t>(flags | O_CLOEXEC), 0, RESOLVE_IN_ROOT};
+    return Descriptor(syscall(SYS_openat2, root.number(), seen.c_str(), &how, sizeof how));
+  }
+  return Descriptor(open(path.c_str(), flags | O_CLOEXEC, 0));
+}
+
+Answer on_open(Call& call) {
+  const Opening opening = opening_of(call).value();
+  const std::string path = call.process.text_at(opening.path);
+  const int flags = opening.flags;
+  if (std::ranges::count(call.machine.absent, path) > 0) return Answer::give(-ENOENT);
+  call.machine.creates_files |= (flags & O_CREAT) != 0;
+  keep_assertions(call.machine, path, flags);
+  if (path == "/proc/uptime") {
+    const Nanos centiseconds = call.now() / (10 * kNanosInMillisecond);
+    return open_text(call, fmt::format("{}.{:02} 0.00\n", centiseconds / 100, centiseconds % 100), flags);
+  }
+  if (path == "/proc/sys/kernel/random/uuid")
+    return open_text(call, text_of_uuid(call.process.draw()), flags);
+  if (path == "/proc/sys/kernel/random/boot_id") return open_text(call, text_of_uuid({1, 2, 3, 4}), flags);
+  if (path == "/proc/cpuinfo") return open_text(call, text_of_processors(), flags);
+  if (path.ends_with("/clocksource0/current_clocksource")) return open_text(call, "hpet\n", flags);
+  if (call.machine.network != nullptr) {
+    if (const std::optional<Answer> refusal = mind_opening(call, path, opening)) return *refusal;
+    if (const std::optional<std::string> text = text_of_machine(call, path, flags))
+      return open_text(call, *text, flags);
+  }
+  // Java names a file there after its process id, and warns on standard output if two runs have the same.
+  if (path.starts_with("/tmp/hsperfdata_")) return Answer::give(-EACCES);
+  const std::string real = real_path(call.machine, path);
+  if (real == path) return Answer::go_on();
+  return give_file(call, File::Kind::plain, open_in_proc(real, flags), flags);
+}
+
+// ---- Files that we make for the process. O_CLOEXEC has the same value in the flags of all these calls.
+
+Answer on_pipe(Call& call) {
+  const int flags = call.number() == SYS_pipe2 ? call.integer(1) : 0;
+  std::array<int, 2> ends = {};
+  if (pipe2(ends.data(), flags | O_CLOEXEC) != 0) return Answer::give(-errno);
+  return give_pair(call, File::Kind::pollable, ends, flags, 0);
+}
+
+Answer on_epoll_create(Call& call) {
+  const int flags = call.number() == SYS_epoll_create1 ? call.integer(0) : 0;
+  File epoll = {
+      .kind = File::Kind::pollable, .ours = Descriptor(epoll_create1(flags | O_CLOEXEC)), .is_epoll = true};
+  const auto file = std::make_shared<File>(std::move(epoll));
+  if (std::exchange(call.process.keeps_place_for_epoll, false) && call.add_file(file, flags, kEpollOfGo) >= 0)
+    return Answer::give(kEpollOfGo);
+  return Answer::give(call.add_file(file, flags));
+}
+
+Answer on_eventfd(Call& call) {
+  const int flags = call.number() == SYS_eventfd2 ? call.integer(1) : 0;
+  const auto count = static_cast<unsigned>(call.argument(0));
+  return give_file(call, File::Kind::pollable, Descriptor(eventfd(count, flags | O_CLOEXEC)), flags);
+}
+
+Answer on_inotify_init(Call& call) {
+  const int flags = call.number() == SYS_inotify_init1 ? call.integer(0) : 0;
+  return give_file(call, File::Kind::pollable, Descriptor(inotify_init1(flags | O_CLOEXEC)), flags);
+}
+
+Answer on_pidfd_open(Call& call) {
+  const pid_t process = real_id(call.machine, call.integer(0));
+  return give_file(call, File::Kind::pollable, Descriptor(syscall(SYS_pidfd_open, process, call.integer(1))),
+                   O_CLOEXEC);
+}
+
+/// Programs do without it, since older kernels and containers refuse it, too.
+Answer on_io_uring_setup(Call& call) {
+  call.machine.refused_io_uring = call.machine.calls;
+  return Answer::give(-ENOSYS);
+}
+
+// ---- Descriptors are copied and closed.
+
+/// dup, and fcntl with F_DUPFD. We make the copy, because only then do we learn its number.
+Answer on_dup(Call& call) {
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  if (!file || !file->ours || file->is_reopened) return Answer::go_on();
+  if (call.number() == SYS_dup) return Answer::give(call.add_file(file, 0));
+  int number = call.integer(2);
+  if (number < 0) return Answer::give(-EINVAL);
+  while (is_open(call.process.id(), number)) ++number;
+  return Answer::give(call.add_file(file, call.integer(1) == F_DUPFD_CLOEXEC ? O_CLOEXEC : 0, number));
+}
+
+Answer on_dup2(Call& call) {
+  Files& files = call.process.files;
+  const std::shared_ptr<File> file = files.known(call.integer(0));
+  if (file || is_open(call.process.id(), call.integer(0))) files.set(call.integer(1), file);
+  return Answer::go_on();
+}
+
+Answer on_close(Call& call) {
+  call.process.files.set(call.integer(0), nullptr);
+  return Answer::go_on();
+}
+
+Answer on_close_range(Call& call) {
+  if ((call.argument(2) & CLOSE_RANGE_CLOEXEC) == 0)
+    call.process.files.erase(static_cast<std::uint32_t>(call.argument(0)),
+                             static_cast<std::uint32_t>(call.argument(1)));
+  return Answer::go_on();
+}
+
+}  // namespace
+
+std::optional<Opening> opening_of(const Call& call) {
+  switch (call.number()) {
+    case SYS_open:
+      return Opening{AT_FDCWD, call.argument(0), call.integer(1)};
+    case SYS_creat:
+      return Opening{AT_FDCWD, call.argument(0), O_CREAT | O_WRONLY | O_TRUNC};
+    case SYS_openat:
+      return Opening{call.integer(0), call.argument(1), call.integer(2)};
+    case SYS_openat2:
+      return Opening{call.integer(0), call.argument(1), static_cast<int>(call.get<std::uint64_t>(2))};
+    default:
+      return {};
+  }
+}
+
+Answer give_file(Call& call, File::Kind kind, Descriptor ours, int flags) {
+  if (!ours) return Answer::give(-errno);
+  return Answer::give(call.add_file(std::make_shared<File>(File{kind, std::move(ours)}), flags));
+}
+
+Answer give_pair(Call& call, File::Kind kind, const std::array<int, 2>& ours, int flags, int argument) {
+  std::array<Descriptor, 2> files = {Descriptor(ours[0]), Descriptor(ours[1])};
+  std::array<int, 2> numbers = {};
+  for (std::size_t i = 0; i < 2; ++i) {
+    const Answer answer = give_file(call, kind, std::move(files[i]), flags);
+    if (answer.result < 0) return answer;
+    numbers[i] = static_cast<int>(answer.result);
+  }
+  call.put(argument, numbers);
+  return Answer::give(0);
+}
+
+Family file_calls() {
+  return {{HEARSAY_CALL(open), on_open},
+          {HEARSAY_CALL(creat), on_open},
+          {HEARSAY_CALL(openat), on_open},
+          {HEARSAY_CALL(openat2), on_open},
+          {HEARSAY_CALL(pipe), on_pipe},
+          {HEARSAY_CALL(pipe2), on_pipe},
+          {HEARSAY_CALL(epoll_create), on_epoll_create},
+          {HEARSAY_CALL(epoll_create1), on_epoll_create},
+          {HEARSAY_CALL(eventfd), on_eventfd},
+          {HEARSAY_CALL(eventfd2), on_eventfd},
+          {HEARSAY_CALL(inotify_init), on_inotify_init},
+          {HEARSAY_CALL(inotify_init1), on_inotify_init},
+          {HEARSAY_CALL(pidfd_open), on_pidfd_open},
+          {HEARSAY_CALL(io_uring_setup), on_io_uring_setup},
+          {HEARSAY_CALL(dup), on_dup},
+          {HEARSAY_CALL(fcntl), on_dup, {1, {F_DUPFD, F_DUPFD_CLOEXEC}}},
+          {HEARSAY_CALL(dup2), on_dup2},
+          {HEARSAY_CALL(dup3), on_dup2},
+          {HEARSAY_CALL(close), on_close},
+          {HEARSAY_CALL(close_range), on_close_range}};
+}
+
+void keep_place_for_epoll(const Call& call) {
+  Process& process = call.process;
+  process.keeps_place_for_epoll =
+      process.is_go && call.machine.network != nullptr && !is_open(process.id(), kEpollOfGo) &&
+      call.add_file(std::make_shared<File>(File{.kind = File::Kind::plain,
+                                                .ours = Descriptor(open("/dev/null", O_RDONLY | O_CLOEXEC))}),
+                    O_CLOEXEC, kEpollOfGo) >= 0;
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,136 @@
+// Futexes, on which locks, conditions and joins rest. We keep the threads that wait; the kernel keeps none.
+
+#include "host/syscalls/futex.hpp"
+
+#include <linux/futex.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <vector>
+
+#include "host/syscalls/table.hpp"
+
+namespace hearsay::host {
+namespace {
+
+int futex_operation(const seccomp_data& call) { return static_cast<int>(call.args[1]) & FUTEX_CMD_MASK; }
+
+std::uint32_t futex_bits(const seccomp_data& call) {
+  const bool has_bits =
+      futex_operation(call) == FUTEX_WAIT_BITSET || futex_operation(call) == FUTEX_WAKE_BITSET;
+  return has_bits ? static_cast<std::uint32_t>(call.args[5]) : FUTEX_BITSET_MATCH_ANY;
+}
+
+void wake_thread(Thread& thread) {
+  thread.state = Thread::State::ready;
+  thread.result = 0;
+}
+
+/// The threads of the process that wait for a futex, the longest first.
+std::vector<Thread*> waiters_of(const Call& call, std::uint64_t futex) {
+  std::vector<Thread*> waiters;
+  for (const auto& thread : call.machine.threads)
+    if (thread->state == Thread::State::waiting && thread->wait.futex == futex &&
+        thread->process == &call.process &&
+        (futex_bits(thread->call.data) & futex_bits(call.thread.call.data)) != 0)
+      waiters.push_back(thread.get());
+  std::ranges::stable_sort(waiters, {}, &Thread::waits_since);
+  return waiters;
+}
+
+/// Another process may have a shared futex at another address. So its waiters wake if the value changed.
+int wake_futex(const Call& call, std::uint64_t futex, int most) {
+  int woken = 0;
+  for (Thread* thread : waiters_of(call, futex)) {
+    if (woken >= most) break;
+    wake_thread(*thread);
+    ++woken;
+  }
+  if ((call.argument(1) & FUTEX_PRIVATE_FLAG) == 0 && call.machine.processes.size() > 1)
+    wake_changed_futexes(call.machine);
+  return woken;
+}
+
+Answer wait_for_futex(Call& call) {
+  std::uint32_t value = 0;
+  if (!call.process.read(call.argument(0), &value, sizeof value)) return Answer::give(-EFAULT);
+  const auto time = call.get<timespec>(3);
+  if (!is_valid(time)) return Answer::give(-EINVAL);
+  if (value != static_cast<std::uint32_t>(call.argument(2))) return Answer::give(-EAGAIN);
+  Nanos timeout = call.argument(3) == 0 ? kForever : nanos(time);
+  const bool is_absolute = timeout != kForever && futex_operation(call.thread.call.data) == FUTEX_WAIT_BITSET;
+  const bool is_date = is_absolute && (call.argument(1) & FUTEX_CLOCK_REALTIME) != 0;
+  if (is_absolute) timeout = std::max<Nanos>(call.machine.instant_of(time, is_date) - call.now(), 0);
+  return call.wait_for({.on_timeout = [](Call&) { return Answer::give(-ETIMEDOUT); },
+                        .futex = call.argument(0),
+                        .ends_at_date = is_date,
+                        .has_no_work = true},
+                       timeout);
+}
+
+Answer requeue_futex(Call& call) {
+  const bool compares = futex_operation(call.thread.call.data) == FUTEX_CMP_REQUEUE;
+  if (compares && call.get<std::uint32_t>(0) != static_cast<std::uint32_t>(call.argument(5)))
+    return Answer::give(-EAGAIN);
+  const int woken = wake_futex(call, call.argument(0), call.integer(2));
+  int moved = 0;
+  for (Thread* thread : waiters_of(call, call.argument(0))) {
+    if (moved >= call.integer(3)) break;
+    thread->wait.futex = call.argument(4);
+    ++moved;
+  }
+  return Answer::give(woken + moved);
+}
+
+/// FUTEX_WAKE_OP changes a second futex, and wakes its waiters too if its old value passes a test.
+Answer change_and_wake_futex(Call& call) {
+  const int code = call.integer(5);
+  const auto field = [code](int shift) { return (code << (20 - shift)) >> 20; };  // 12 bits with a sign
+  const int operand = code < 0 ? 1 << (field(12) & 31) : field(12);
+  const int old = call.get<int>(4);
+  const int sum = static_cast<int>(static_cast<unsigned>(old) + static_cast<unsigned>(operand));
+  const std::vector<int> changed = {operand, sum, old | operand, old & ~operand, old ^ operand};
+  const std::vector<bool> passes = {old == field(0), old != field(0),
+                                    old<field(0), old <= field(0), old> field(0), old >= field(0)};
+  const auto change = static_cast<std::size_t>(code >> 28 & 7);
+  const auto test = static_cast<std::size_t>(code >> 24 & 15);
+  if (change >= changed.size() || test >= passes.size()) return Answer::give(-ENOSYS);
+  call.put(4, changed[change]);
+  const int woken = wake_futex(call, call.argument(0), call.integer(2));
+  return Answer::give(woken + (passes[test] ? wake_futex(call, call.argument(4), call.integer(3)) : 0));
+}
+
+/// Futexes that inherit priority go to the kernel. A thread that has to wait for one ends virtual time.
+Answer on_futex(Call& call) {
+  switch (futex_operation(call.thread.call.data)) {
+    case FUTEX_WAIT:
+    case FUTEX_WAIT_BITSET:
+      return wait_for_futex(call);
+    case FUTEX_WAKE:
+    case FUTEX_WAKE_BITSET:
+      return Answer::give(wake_futex(call, call.argument(0), std::max(call.integer(2), 1)));
+    case FUTEX_REQUEUE:
+    case FUTEX_CMP_REQUEUE:
+      return requeue_futex(call);
+    case FUTEX_WAKE_OP:
+      return change_and_wake_futex(call);
+    default:
+      return Answer::go_on();
+  }
+}
+
+}  // namespace
+
+void wake_changed_futexes(Machine& machine) {
+  for (const auto& thread : machine.threads) {
+    const seccomp_data& call = thread->call.data;
+    const bool is_shared = (call.args[1] & FUTEX_PRIVATE_FLAG) == 0;
+    if (thread->state == Thread::State::waiting && thread->wait.futex != 0 && is_shared &&
+        thread->process->at<std::uint32_t>(call.args[0]) != static_cast<std::uint32_t>(call.args[2]))
+      wake_thread(*thread);
+  }
+}
+
+Family futex_calls() { return {{HEARSAY_CALL(futex), on_futex}}; }
+
+}  // namespace hearsay::host

@@ -1,0 +1,265 @@
+// Calls that send and receive on virtual sockets. We copy the bytes straight from and to the process's
+// memory.
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <climits>
+#include <csignal>
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "host/filter.hpp"
+#include "host/net/stack.hpp"
+#include "host/syscalls/files.hpp"
+#include "host/syscalls/network/network.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// What a call says about one message, in whichever form.
+struct Transfer {
+  std::vector<Buffer> buffers;
+  std::uint64_t name = 0;       // the address of a sockaddr
+  std::uint64_t name_size = 0;  // to send: its size. To receive: the address of its size
+  std::uint64_t header = 0;     // the address of its msghdr, if it has one
+
+  std::uint64_t size() const {
+    std::uint64_t sum = 0;
+    for (const Buffer& buffer : buffers) sum += std::min<std::uint64_t>(buffer.size, INT_MAX);
+    return sum;
+  }
+};
+
+bool is_of_many(const Call& call) { return call.number() == SYS_sendmmsg || call.number() == SYS_recvmmsg; }
+bool has_header(const Call& call) { return call.number() == SYS_sendmsg || call.number() == SYS_recvmsg; }
+bool has_name(const Call& call) { return call.number() == SYS_sendto || call.number() == SYS_recvfrom; }
+
+Transfer transfer_of(const Call& call, std::uint64_t index, bool sends) {
+  if (has_name(call)) return {{{call.argument(1), call.argument(2)}}, call.argument(4), call.argument(5)};
+  if (!has_header(call) && !is_of_many(call)) return {buffers_of(call)};
+  const std::uint64_t at = call.argument(1) + index * sizeof(mmsghdr);
+  const auto header = call.process.at<msghdr>(at);
+  return {buffers_at(call, reinterpret_cast<std::uint64_t>(header.msg_iov), header.msg_iovlen),
+          reinterpret_cast<std::uint64_t>(header.msg_name),
+          sends ? header.msg_namelen : at + offsetof(msghdr, msg_namelen), at};
+}
+
+/// Calls `copy(address, done, count)` for the pieces of memory that hold `size` bytes from `from` on.
+bool for_each_piece(const Transfer& transfer, std::uint64_t from, std::uint64_t size, auto copy) {
+  std::uint64_t done = 0;
+  for (const Buffer& buffer : transfer.buffers) {
+    const std::uint64_t skipped = std::min(from, buffer.size);
+    const std::uint64_t count = std::min(buffer.size - skipped, size - done);
+    if (!copy(buffer.address + skipped, done, count)) return false;
+    from -= skipped;
+    done += count;
+  }
+  return true;
+}
+
+/// Sends what fits of a message, from its byte `from` on.
+std::int64_t send_part(Call& call, File& file, const Transfer& transfer, std::uint64_t from) {
+  net::Socket& socket = *file.socket;
+  if ((flags_of_transfer(call) & MSG_OOB) != 0) call.machine.network->lacks("urgent data of TCP");
+  const bool is_datagram = socket.protocol() == net::Protocol::udp;
+  std::optional<net::Address> to;
+  if (is_datagram && transfer.name != 0)
+    if (const int error = read_address(call, socket, transfer.name, transfer.name_size, to.emplace()))
+      return error;
+  std::string bytes(std::min<std::uint64_t>(transfer.size() - from, socket.room() + (is_datagram ? 1 : 0)),
+                    '\0');
+  const auto copy = [&](std::uint64_t address, std::uint64_t done, std::uint64_t count) {
+    return call.process.read(address, bytes.data() + done, count);
+  };
+  return for_each_piece(transfer, from, bytes.size(), copy)
+             ? socket.send(bytes, to, (flags_of_transfer(call) & MSG_MORE) != 0)
+             : -EFAULT;
+}
+
+/// Receives into a message, from its byte `from` on.
+std::int64_t receive_part(Call& call, File& file, const Transfer& transfer, std::uint64_t from) {
+  net::Socket& socket = *file.socket;
+  const int flags = flags_of_transfer(call);
+  const bool is_datagram = socket.protocol() == net::Protocol::udp;
+  if ((flags & MSG_ERRQUEUE) != 0) call.machine.network->lacks("the queue of a socket's errors");
+  if ((flags & (MSG_ERRQUEUE | MSG_OOB)) != 0) return (flags & MSG_OOB) != 0 ? -EINVAL : -EAGAIN;
+  const net::Socket::Received received = socket.receive(transfer.size() - from, (flags & MSG_PEEK) != 0);
+  if (received.error == -EAGAIN && !is_datagram && (flags & MSG_DONTWAIT) == 0 &&
+      timeout_of(file, SO_RCVTIMEO) == kForever)
+    socket.note_wait();
+  if (received.error != 0) return received.error;
+  const auto copy = [&](std::uint64_t address, std::uint64_t done, std::uint64_t count) {
+    return call.process.write(address, received.bytes.data() + done, count);
+  };
+  const bool discards = !is_datagram && (flags & MSG_TRUNC) != 0;
+  if (!discards && !for_each_piece(transfer, from, received.bytes.size(), copy)) return -EFAULT;
+  if (is_datagram)
+    write_address(call, socket, received.from, transfer.name, transfer.name_size);
+  else if (transfer.name != 0)
+    call.process.put(transfer.name_size, socklen_t{0});
+  if (transfer.header != 0) {
+    std::string control = is_datagram ? control_messages(call, file, received) : "";
+    const auto header = control.empty() ? msghdr{} : call.process.at<msghdr>(transfer.header);
+    const bool is_cut = control.size() > header.msg_controllen;
+    if (is_cut) control.clear();
+    if (!control.empty())
+      call.process.write(reinterpret_cast<std::uint64_t>(header.msg_control), control.data(), control.size());
+    call.process.put(transfer.header + offsetof(msghdr, msg_controllen), control.size());
+    call.process.put(
+        transfer.header + offsetof(msghdr, msg_flags),
+        (received.size > received.bytes.size() ? int{MSG_TRUNC} : 0) | (is_cut ? int{MSG_CTRUNC} : 0));
+  }
+  return static_cast<std::int64_t>((flags & MSG_TRUNC) != 0 ? received.size : received.bytes.size());
+}
+
+/// sendmmsg and recvmmsg. The thread counts the messages that have moved.
+std::optional<Answer> move_many(Call& call, File& file, bool sends) {
+  std::uint64_t& count = call.thread.moved;
+  const bool waits_for_all =
+      !sends && (flags_of_transfer(call) & MSG_WAITFORONE) == 0 && call.argument(4) == 0;
+  while (count < std::min<std::uint64_t>(static_cast<unsigned>(call.integer(2)), IOV_MAX)) {
+    const Transfer transfer = transfer_of(call, count, sends);
+    const std::int64_t result = (sends ? send_part : receive_part)(call, file, transfer, 0);
+    if (result == -EAGAIN && (count == 0 || waits_for_all)) return {};
+    if (result < 0) return Answer::give(count == 0 ? result : static_cast<std::int64_t>(count));
+    call.process.put(transfer.header + offsetof(mmsghdr, msg_len), static_cast<unsigned>(result));
+    ++count;
+    if (sends && static_cast<std::uint64_t>(result) < transfer.size()) break;
+  }
+  return Answer::give(static_cast<std::int64_t>(count));
+}
+
+/// Adds the result of one step to what the call has moved. The call ends if that is `enough`, or if the step
+/// failed or found the end.
+std::optional<Answer> add_step(Call& call, std::int64_t result, std::uint64_t enough) {
+  std::uint64_t& moved = call.thread.moved;
+  if (result == -EAGAIN) return {};
+  if (result < 0 && moved == 0) return Answer::give(result);
+  moved += static_cast<std::uint64_t>(std::max<std::int64_t>(result, 0));
+  return result > 0 && moved < enough ? std::nullopt
+                                      : std::optional(Answer::give(static_cast<std::int64_t>(moved)));
+}
+
+void break_pipe(Call& call) {
+  if ((flags_of_transfer(call) & MSG_NOSIGNAL) != 0 || call.process.is_go || !call.machine.holds_signals)
+    return;
+  tgkill(call.process.id(), call.thread.id, SIGPIPE);
+  call.machine.signalled();
+}
+
+/// Goes on while the socket takes bytes: on the same machine, it has room again at once.
+std::optional<Answer> send_all(Call& call, std::uint64_t size, auto step) {
+  for (;;) {
+    const std::int64_t result = step(call.thread.moved);
+    if (result == -EPIPE && call.thread.moved == 0) break_pipe(call);
+    std::optional<Answer> answer = add_step(call, result, size);
+    if (answer || result == -EAGAIN) return answer;
+  }
+}
+
+std::optional<Answer> send_bytes(Call& call, File& file) {
+  if (is_of_many(call)) return move_many(call, file, true);
+  const Transfer transfer = transfer_of(call, 0, true);
+  return send_all(call, transfer.size(),
+                  [&](std::uint64_t from) { return send_part(call, file, transfer, from); });
+}
+
+std::optional<Answer> receive_bytes(Call& call, File& file) {
+  if (is_of_many(call)) return move_many(call, file, false);
+  const Transfer transfer = transfer_of(call, 0, false);
+  const bool is_stream = file.socket->protocol() == net::Protocol::tcp;
+  const bool wants_all = is_stream && (flags_of_transfer(call) & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL;
+  if (is_stream && transfer.size() == 0) return Answer::give(0);
+  const bool peeks_all = is_stream && (flags_of_transfer(call) & (MSG_WAITALL | MSG_PEEK | MSG_DONTWAIT)) ==
+                                          (MSG_WAITALL | MSG_PEEK);
+  if (peeks_all && !is_non_blocking(call, file) && file.socket->unread() < transfer.size() &&
+      (file.socket->events() & (POLLRDHUP | POLLHUP | POLLERR)) == 0)
+    return {};
+  for (;;) {
+    const std::int64_t result = receive_part(call, file, transfer, call.thread.moved);
+    std::optional<Answer> answer = add_step(call, result, wants_all ? transfer.size() : 0);
+    if (answer || result == -EAGAIN) return answer;
+  }
+}
+
+Answer on_send_bytes(Call& call, File& file) {
+  if ((flags_of_transfer(call) & MSG_FASTOPEN) != 0) return Answer::give(-EOPNOTSUPP);
+  return wait_on_socket(call, file, SO_SNDTIMEO, attempt_on_socket<send_bytes>,
+                        (flags_of_transfer(call) & MSG_DONTWAIT) == 0);
+}
+
+Answer on_receive_bytes(Call& call, File& file) {
+  return wait_on_socket(call, file, SO_RCVTIMEO, attempt_on_socket<receive_bytes>,
+                        (flags_of_transfer(call) & (MSG_DONTWAIT | MSG_ERRQUEUE)) == 0);
+}
+
+/// We cannot move the position of the process's file. So the process gets another descriptor in its place.
+void move_position(Call& call, const std::string& path, off_t position) {
+  const int flags = static_cast<int>(file_info(call.process.id(), call.integer(1), "flags:", 8));
+  Descriptor anew(open(path.c_str(), flags | O_CLOEXEC));
+  lseek(anew.number(), position, SEEK_SET);
+  call.add_file(std::make_shared<File>(File{File::Kind::plain, std::move(anew)}), flags, call.integer(1));
+}
+
+std::optional<Answer> send_file(Call& call, File& file) {
+  const std::string path = path_of_file(call.process.id(), call.integer(1));
+  const Descriptor source(open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  const bool has_offset = call.argument(2) != 0;
+  return send_all(call, call.argument(3), [&](std::uint64_t from) -> std::int64_t {
+    const off_t offset =
+        has_offset ? call.get<off_t>(2) : file_info(call.process.id(), call.integer(1), "pos:", 10);
+    std::string bytes(
+        std::min<std::uint64_t>(call.argument(3) - from, std::max<std::size_t>(file.socket->room(), 1)),
+        '\0');
+    const ssize_t count = pread(source.number(), bytes.data(), bytes.size(), offset);
+    if (count <= 0) return count == 0 ? 0 : -EINVAL;
+    const std::int64_t sent =
+        file.socket->send(std::string_view(bytes).substr(0, static_cast<std::size_t>(count)));
+    if (sent > 0) has_offset ? call.put(2, offset + sent) : move_position(call, path, offset + sent);
+    return sent;
+  });
+}
+
+Answer on_sendfile(Call& call, File& file) {
+  return wait_on_socket(call, file, SO_SNDTIMEO, attempt_on_socket<send_file>);
+}
+
+/// We cannot fill the pipes of a process. Programs fall back on read and write after EINVAL, since Linux
+/// gives that for some files, too. Go does so only for its first call, which may read from a Unix socket.
+Answer on_splice(Call& call) {
+  const auto is_socket = [&](int descriptor) {
+    const std::shared_ptr<File> file = call.process.files.known(descriptor);
+    return file && (file->socket || file->kind == File::Kind::socket);
+  };
+  return is_socket(call.integer(0)) || is_socket(call.integer(2)) ? Answer::give(-EINVAL) : Answer::go_on();
+}
+
+}  // namespace
+
+int flags_of_transfer(const Call& call) {
+  return has_header(call) ? call.integer(2) : has_name(call) || is_of_many(call) ? call.integer(3) : 0;
+}
+
+Family network_byte_calls() {
+  return {{HEARSAY_CALL(read), for_socket<on_receive_bytes>},
+          {HEARSAY_CALL(readv), for_socket<on_receive_bytes>},
+          {HEARSAY_CALL(recvfrom), for_socket<on_receive_bytes>},
+          {HEARSAY_CALL(recvmsg), for_socket<on_receive_bytes>},
+          {HEARSAY_CALL(recvmmsg), for_socket<on_receive_bytes>},
+          {HEARSAY_CALL(write), for_socket<on_send_bytes>, {}, true},
+          {HEARSAY_CALL(writev), for_socket<on_send_bytes>, {}, true},
+          {HEARSAY_CALL(sendto), for_socket<on_send_bytes>, {}, true},
+          {HEARSAY_CALL(sendmsg), for_socket<on_send_bytes>, {5, {kLaunchMark}, true}, true},
+          {HEARSAY_CALL(sendmmsg), for_socket<on_send_bytes>, {}, true},
+          {HEARSAY_CALL(sendfile), for_socket<on_sendfile>},
+          {HEARSAY_CALL(splice), on_splice}};
+}
+
+}  // namespace hearsay::host

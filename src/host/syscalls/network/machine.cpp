@@ -1,0 +1,153 @@
+// What a server learns about its machine. Servers tell each other such facts, so none of them may come from
+// the real machine's load.
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdint>
+#include <cstring>
+#include <filesystem>
+#include <string>
+
+#include "base/unicode.hpp"
+#include "host/net/stack.hpp"
+#include "host/syscalls/network/interfaces.hpp"
+#include "host/syscalls/network/network.hpp"
+
+namespace hearsay::host {
+namespace {
+
+const std::string& name_of_machine(const Call& call) {
+  return call.machine.network->directory().name(call.machine.network->machine());
+}
+
+Answer on_uname(Call& call) {
+  utsname about = {};
+  uname(&about);
+  std::memset(about.nodename, 0, sizeof about.nodename);
+  name_of_machine(call).copy(about.nodename, sizeof about.nodename - 1);
+  call.put(0, about);
+  return Answer::give(0);
+}
+
+Answer on_getrusage(Call& call) {
+  call.put(1, rusage{});
+  return Answer::give(0);
+}
+
+/// The resolver of musl knows no nsswitch.conf, and asks DNS only for names that it does not find here. It
+/// skips a line that begins with a space, and only musl passes O_LARGEFILE with O_CLOEXEC. So for musl the
+/// lines of other machines are indented.
+std::string text_of_hosts(const net::Stack& stack, int flags) {
+  constexpr int kLargeFile = (0100000 | 0400000) & ~O_NOFOLLOW;  // x86-64 and arm64 swap these two
+  const net::NameServer::Hosts& hosts = stack.name_server->hosts_of(stack);
+  std::string text = hosts.own;
+  for (const std::string& line : hosts.others) text += (flags == (O_CLOEXEC | kLargeFile) ? " " : "") + line;
+  return text;
+}
+
+/// Programs read /etc/hosts again only if its time or its size has changed.
+Answer on_stat(Call& call) {
+  const int path = call.number() == SYS_stat ? 0 : 1;
+  if (call.process.text_at(call.argument(path)) != "/etc/hosts") return Answer::go_on();
+  const net::Stack& stack = *call.machine.network;
+  const time_t changed = kDateOfBoot / kNanosInSecond + stack.name_server->hosts_of(stack).version;
+  const std::size_t size = text_of_hosts(stack, 0).size();
+  constexpr std::uint16_t kMode = S_IFREG | 0644;
+  if (call.number() == SYS_statx) {
+    struct statx about = {};
+    about.stx_mask = STATX_BASIC_STATS;
+    about.stx_mode = kMode;
+    about.stx_nlink = 1;
+    about.stx_size = size;
+    about.stx_mtime.tv_sec = about.stx_ctime.tv_sec = changed;
+    call.put(4, about);
+  } else {
+    struct stat about = {};
+    about.st_mode = kMode;
+    about.st_nlink = 1;
+    about.st_size = static_cast<off_t>(size);
+    about.st_mtime = about.st_ctime = changed;
+    call.put(path + 1, about);
+  }
+  return Answer::give(0);
+}
+
+/// /proc/self/stat of a process that has used no time, and always the same memory.
+std::string stat_of(const Call& call) {
+  constexpr std::uint64_t kBytes = 16 << 20;
+  std::string text =
+      fmt::format("{0} (server) S 1 {0} {0} 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 {1} {2}", call.process.shown_id,
+                  kBytes, kBytes / static_cast<std::uint64_t>(getpagesize()));
+  for (int field = 25; field <= 52; ++field) text += " 0";
+  return text + '\n';
+}
+
+}  // namespace
+
+/// Without "search", resolvers would try each name in the domain of the host, too. They ask only DNS, so
+/// that the name server learns which names a program needs. If glibc read /etc/hosts afterwards, it would
+/// report a timeout as a missing name.
+std::optional<std::string> text_of_machine(const Call& call, const std::string& path, int flags) {
+  if (path == "/etc/hosts") return text_of_hosts(*call.machine.network, flags);
+  if (path == "/etc/resolv.conf")
+    return fmt::format("nameserver {}\noptions ndots:0\n{}", net::NameServer::address().ip_text(),
+                       name_of_machine(call).find('.') == std::string::npos ? "" : "search .\n");
+  if (path == "/etc/nsswitch.conf") return "passwd: files\ngroup: files\nhosts: dns\n";
+  if (path == "/etc/hostname" || path == "/proc/sys/kernel/hostname") return name_of_machine(call) + '\n';
+  if (path == "/proc/loadavg") return "0.00 0.00 0.00 1/1 1\n";
+  if (path == "/proc/self/stat" ||
+      (path.starts_with("/proc/") && path == fmt::format("/proc/{}/stat", call.process.shown_id)))
+    return stat_of(call);
+  if (path != "/proc/stat") return text_of_interfaces(*call.machine.network, path);
+  return fmt::format("cpu  {0}\ncpu0 {0}\nbtime {1}\n", "0 0 0 0 0 0 0 0 0 0",
+                     call.machine.date_of_boot / kNanosInSecond);
+}
+
+std::optional<Answer> mind_opening(const Call& call, const std::string& path, const Opening& opening) {
+  if ((opening.flags & O_ACCMODE) == O_RDONLY || (opening.folder != AT_FDCWD && !path.starts_with('/')))
+    return {};
+  net::Stack& stack = *call.machine.network;
+  std::error_code error;
+  const std::filesystem::path from =
+      path.starts_with('/')
+          ? ""
+          : std::filesystem::read_symlink(fmt::format("/proc/{}/cwd", call.process.id()), error);
+  const std::string whole = (from / path).lexically_normal();
+  if (whole == "/dev/net/tun") {
+    stack.lacks("TUN and TAP devices");
+    return Answer::give(-EPERM);
+  }
+  if (whole.starts_with("/proc/sys") || whole.starts_with("/sys/")) {
+    stack.lacks(fmt::format("settings of the kernel that can be changed ({})", printable(whole)));
+    return Answer::give(-EROFS);
+  }
+  const bool is_cache =
+      whole.find("/__pycache__/") != std::string::npos || whole.find("/.cache/") != std::string::npos;
+  if (!call.machine.container && !is_cache && !whole.starts_with("/dev/") && !whole.starts_with("/proc/") &&
+      !whole.starts_with(call.machine.folder))
+    net::Remarks::add(stack.remarks.written, whole);
+  return {};
+}
+
+Family network_machine_calls() {
+  const auto refuse = [](Call&) { return Answer::give(-EPERM); };
+  const auto looks = [](int number, std::string_view name) {
+    return TrappedCall{
+        .number = number, .name = name, .handle = on_stat, .files = TrappedCall::OnFiles::looks};
+  };
+  return {looks(HEARSAY_CALL(stat)),
+          looks(HEARSAY_CALL(newfstatat)),
+          looks(HEARSAY_CALL(statx)),
+          {HEARSAY_CALL(sethostname), refuse},
+          {HEARSAY_CALL(setdomainname), refuse},
+          {HEARSAY_CALL(uname), on_uname},
+          {HEARSAY_CALL(getrusage), on_getrusage}};
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,208 @@
+#include "host/syscalls/network/netlink.hpp"
+
+#include <linux/netlink.h>
+#include <linux/rtnetlink.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstdint>
+#include <cstring>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "host/syscalls/files.hpp"
+#include "host/syscalls/network/interfaces.hpp"
+#include "host/syscalls/table.hpp"
+
+namespace hearsay::host {
+namespace {
+
+constexpr std::uint32_t kNetlinkPort = 1'000;  // of each socket; no other one can send to it
+
+/// The answer to one request.
+class NetlinkReply {
+ public:
+  explicit NetlinkReply(const nlmsghdr& request) : request_(request) {}
+
+  static std::string attribute(unsigned short type, const std::string& value) {
+    std::string bytes =
+        bytes_of_value(rtattr{static_cast<unsigned short>(RTA_LENGTH(value.size())), type}) + value;
+    bytes.resize(RTA_ALIGN(bytes.size()));
+    return bytes;
+  }
+
+  bool is_dump() const { return (request_.nlmsg_flags & NLM_F_DUMP) != 0 && request_.nlmsg_type % 4 == 2; }
+
+  void add(std::uint16_t type, const std::string& body) {
+    const auto flags = static_cast<std::uint16_t>(is_dump() ? NLM_F_MULTI : 0);
+    bytes_ += bytes_of_value(nlmsghdr{static_cast<std::uint32_t>(NLMSG_LENGTH(body.size())), type, flags,
+                                      request_.nlmsg_seq, kNetlinkPort}) +
+              body;
+  }
+
+  /// A dump ends in any case. Another request gets `error` unless it has its answer.
+  std::string end(int error) {
+    if (is_dump())
+      add(NLMSG_DONE, bytes_of_value(0));
+    else if (bytes_.empty() || (request_.nlmsg_flags & NLM_F_ACK) != 0)
+      add(NLMSG_ERROR, bytes_of_value(nlmsgerr{bytes_.empty() ? -error : 0, request_}));
+    return std::move(bytes_);
+  }
+
+ private:
+  nlmsghdr request_;
+  std::string bytes_;
+};
+
+std::string link_message(const Interface& it) {
+  constexpr unsigned kLowerUp = 1U << 16;
+  constexpr std::uint8_t kOperational = 6;
+  return bytes_of_value(ifinfomsg{AF_UNSPEC, 0, it.type, it.index, it.flags | kLowerUp, 0}) +
+         NetlinkReply::attribute(IFLA_IFNAME, it.name + '\0') +
+         NetlinkReply::attribute(IFLA_MTU, bytes_of_value(it.mtu)) +
+         NetlinkReply::attribute(IFLA_TXQLEN, bytes_of_value(1'000)) +
+         NetlinkReply::attribute(IFLA_OPERSTATE, bytes_of_value(kOperational)) +
+         NetlinkReply::attribute(IFLA_ADDRESS, bytes_of_value(it.hardware));
+}
+
+std::string address_message(const Interface& it) {
+  const bool is_host = it.index == kLoopback;
+  return bytes_of_value(ifaddrmsg{AF_INET, it.prefix, IFA_F_PERMANENT,
+                                  static_cast<std::uint8_t>(is_host ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE),
+                                  static_cast<std::uint32_t>(it.index)}) +
+         NetlinkReply::attribute(IFA_ADDRESS, bytes_of_value(it.address)) +
+         NetlinkReply::attribute(IFA_LOCAL, bytes_of_value(it.address)) +
+         (is_host ? "" : NetlinkReply::attribute(IFA_BROADCAST, bytes_of_value(it.broadcast()))) +
+         NetlinkReply::attribute(IFA_LABEL, it.name + '\0');
+}
+
+/// The only route leads everywhere.
+std::string route_message(const Interface& it) {
+  return bytes_of_value(rtmsg{AF_INET, 0, 0, 0, RT_TABLE_MAIN, RTPROT_BOOT, RT_SCOPE_LINK, RTN_UNICAST, 0}) +
+         NetlinkReply::attribute(RTA_OIF, bytes_of_value(it.index)) +
+         NetlinkReply::attribute(RTA_PREFSRC, bytes_of_value(it.address));
+}
+
+std::string answer_netlink(net::Stack& stack, const nlmsghdr& request, const std::string& body) {
+  NetlinkReply reply(request);
+  const bool is_for_v4 = body.empty() || body[0] == AF_UNSPEC || body[0] == AF_INET;
+  ifinfomsg link = {};
+  std::memcpy(&link, body.data(), std::min(body.size(), sizeof link));
+  for (const Interface& each : interfaces_of(stack)) {
+    const bool is_named =
+        link.ifi_index == each.index || body.find(each.name + '\0', sizeof link) != std::string::npos;
+    if (request.nlmsg_type == RTM_GETLINK && (reply.is_dump() || is_named))
+      reply.add(RTM_NEWLINK, link_message(each));
+    if (request.nlmsg_type == RTM_GETADDR && reply.is_dump() && is_for_v4)
+      reply.add(RTM_NEWADDR, address_message(each));
+    if (request.nlmsg_type == RTM_GETROUTE && is_for_v4 && each.index == kEthernet)
+      reply.add(RTM_NEWROUTE, route_message(each));
+  }
+  if (request.nlmsg_type % 4 == 2)
+    return reply.end(request.nlmsg_type == RTM_GETLINK    ? ENODEV
+                     : request.nlmsg_type == RTM_GETROUTE ? ENETUNREACH
+                                                          : EOPNOTSUPP);
+  stack.lacks("changes of interfaces, addresses or routes");
+  return reply.end(EPERM);
+}
+
+Answer send_netlink(Call& call, const File& file) {
+  constexpr std::uint64_t kMost = 1 << 16;
+  std::string bytes;
+  for (const Buffer& buffer : buffers_of(call)) {
+    if (buffer.size > kMost - bytes.size()) return Answer::give(-EMSGSIZE);
+    bytes.resize(bytes.size() + buffer.size);
+    if (!call.process.read(buffer.address, bytes.data() + bytes.size() - buffer.size, buffer.size))
+      return Answer::give(-EFAULT);
+  }
+  nlmsghdr request = {};
+  for (std::size_t at = 0; at + sizeof request <= bytes.size(); at += NLMSG_ALIGN(request.nlmsg_len)) {
+    std::memcpy(&request, &bytes[at], sizeof request);
+    if (request.nlmsg_len < sizeof request || request.nlmsg_len > bytes.size() - at) break;
+    const std::string reply =
+        answer_netlink(*call.machine.network, request,
+                       bytes.substr(at + sizeof request, request.nlmsg_len - sizeof request));
+    send(file.kernel.number(), reply.data(), reply.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+  }
+  return Answer::give(std::ssize(bytes));
+}
+
+void put_netlink_name(const Call& call, std::uint32_t port, std::uint64_t at, std::uint64_t size_at) {
+  if (at == 0) return;
+  const sockaddr_nl name = {AF_NETLINK, 0, port, 0};
+  call.process.write(at, &name, std::min<std::size_t>(sizeof name, call.process.at<socklen_t>(size_at)));
+  call.process.put(size_at, socklen_t{sizeof name});
+}
+
+std::optional<Answer> receive_netlink(Call& call) {
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  if (!file) return Answer::give(-EBADF);
+  std::array<char, 4'096> bytes = {};
+  const ssize_t size = recv(file->ours.number(), bytes.data(), bytes.size(),
+                            MSG_DONTWAIT | (flags_of_transfer(call) & MSG_PEEK));
+  if (size < 0) return {};
+  std::string_view left(bytes.data(), static_cast<std::size_t>(size));
+  for (const Buffer& buffer : buffers_of(call)) {
+    const std::string_view part = left.substr(0, buffer.size);
+    call.process.write(buffer.address, part.data(), part.size());
+    left.remove_prefix(part.size());
+  }
+  if (call.number() == SYS_recvfrom) {
+    put_netlink_name(call, 0, call.argument(4), call.argument(5));
+  } else {
+    put_netlink_name(call, 0, reinterpret_cast<std::uint64_t>(call.get<msghdr>(1).msg_name),
+                     call.argument(1) + offsetof(msghdr, msg_namelen));
+    call.process.put(call.argument(1) + offsetof(msghdr, msg_controllen), std::size_t{0});
+    call.process.put(call.argument(1) + offsetof(msghdr, msg_flags), left.empty() ? 0 : int{MSG_TRUNC});
+  }
+  return Answer::give((flags_of_transfer(call) & MSG_TRUNC) != 0 ? size : size - std::ssize(left));
+}
+
+}  // namespace
+
+Answer open_netlink(Call& call) {
+  if (call.integer(2) != NETLINK_ROUTE) {
+    if (call.integer(2) != NETLINK_AUDIT)
+      call.machine.network->lacks("netlink for anything but routes");  // sudo asks that
+    return Answer::give(-EPROTONOSUPPORT);
+  }
+  std::array<int, 2> pair = {};
+  if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | (call.integer(1) & SOCK_NONBLOCK), 0,
+                 pair.data()) != 0)
+    return Answer::give(-errno);
+  return Answer::give(call.add_file(
+      std::make_shared<File>(
+          File{.kind = File::Kind::socket, .ours = Descriptor(pair[0]), .kernel = Descriptor(pair[1])}),
+      call.integer(1)));
+}
+
+Answer handle_netlink(Call& call, File& file) {
+  switch (call.number()) {
+    case SYS_write:
+    case SYS_writev:
+    case SYS_sendto:
+    case SYS_sendmsg:
+      return send_netlink(call, file);
+    case SYS_recvfrom:
+    case SYS_recvmsg:
+      return wait_to_read(call, file, receive_netlink, (flags_of_transfer(call) & MSG_DONTWAIT) == 0);
+    case SYS_getsockname:
+      put_netlink_name(call, kNetlinkPort, call.argument(1), call.argument(2));
+      return Answer::give(0);
+    case SYS_bind:
+    case SYS_connect:
+      return Answer::give(0);
+    case SYS_setsockopt:
+      return call.integer(1) == SOL_SOCKET ? Answer::go_on() : Answer::give(0);
+    default:
+      return handle_without_network(call);
+  }
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,52 @@
+// SIGIO for virtual sockets.
+
+#include <fcntl.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <cmath>
+#include <csignal>
+#include <cstdint>
+#include <memory>
+#include <utility>
+
+#include "host/net/socket.hpp"
+#include "host/syscalls/identity.hpp"
+#include "host/syscalls/network/network.hpp"
+#include "host/syscalls/table.hpp"
+
+namespace hearsay::host {
+namespace {
+
+Answer on_fcntl(Call& call) {
+  if (call.integer(1) != F_SETOWN) return handle_without_network(call);
+  const std::shared_ptr<File> file = virtual_socket(call, call.integer(0));
+  if (!file) return Answer::go_on();
+  if (std::exchange(file->owner, real_id(call.machine, call.integer(2))) == 0)
+    call.machine.owned.push_back(file);
+  file->signalled = file->socket->edges().in;
+  return Answer::give(0);
+}
+
+}  // namespace
+
+void signal_owners(Machine& machine) {
+  std::erase_if(machine.owned, [&](const std::weak_ptr<File>& each) {
+    const std::shared_ptr<File> file = each.lock();
+    if (!file || file->owner == 0) return true;
+    const std::uint64_t edges = file->socket->edges().in;
+    const bool is_of_node = std::ranges::count(machine.processes, std::abs(file->owner), &Process::id) > 0;
+    if (std::exchange(file->signalled, edges) != edges && is_of_node &&
+        (fcntl(file->ours.number(), F_GETFL) & O_ASYNC) != 0) {
+      kill(file->owner, SIGIO);
+      machine.signalled();
+    }
+    return false;
+  });
+}
+
+Family network_owner_calls() {
+  return {{HEARSAY_CALL(fcntl), on_fcntl, {1, {F_DUPFD, F_DUPFD_CLOEXEC, F_SETOWN}}}};
+}
+
+}  // namespace hearsay::host

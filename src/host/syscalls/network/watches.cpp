@@ -1,0 +1,127 @@
+// epoll for virtual sockets. The kernel's epoll file keeps all other files.
+//
+// As in Linux, a call looks only at a list of the files that may be ready. So idle sockets cost nothing.
+
+#include <sys/epoll.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <set>
+#include <string_view>
+#include <vector>
+
+#include "host/go_runtime.hpp"
+#include "host/syscalls/network/network.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// The events that a watch would report now.
+std::uint32_t events_of_watch(const File::Watch& watch) {
+  const std::shared_ptr<File> file = watch.file.lock();
+  if (!file || watch.is_spent) return 0;
+  if (!file->socket) return has_virtual_events(*file) ? watch.events & EPOLLIN : 0;
+  const net::Socket::Edges& edges = file->socket->edges();
+  const bool has_edge =
+      watch.is_new ||
+      (edges.in != watch.seen_in && (watch.events & ~std::uint32_t{EPOLLOUT | EPOLLET}) != 0) ||
+      (edges.out != watch.seen_out && (watch.events & EPOLLOUT) != 0);
+  if ((watch.events & EPOLLET) != 0 && !has_edge) return 0;
+  return static_cast<std::uint16_t>(file->socket->events()) & (watch.events | EPOLLERR | EPOLLHUP);
+}
+
+using ReadyEntry = std::set<int>::iterator;
+
+/// Returns the events of an entry in the ready list, and moves `entry` to the next one. Removes an entry
+/// without events, unless it is an inner epoll file, which does not report its changes.
+std::uint32_t take_events(const File& epoll, ReadyEntry& entry) {
+  const auto watch = epoll.watches.find(*entry);
+  const std::shared_ptr<File> file = watch == epoll.watches.end() ? nullptr : watch->second.file.lock();
+  const std::uint32_t events = file ? events_of_watch(watch->second) : 0;
+  entry = events != 0 || (file && file->is_epoll) ? std::next(entry) : epoll.ready->erase(entry);
+  return events;
+}
+
+void note_reported(File::Watch& watch) {
+  watch.is_new = false;
+  watch.is_spent = (watch.events & EPOLLONESHOT) != 0;
+  if (const std::shared_ptr<net::Socket> socket = watch.file.lock()->socket) {
+    watch.seen_in = socket->edges().in;
+    watch.seen_out = socket->edges().out;
+  }
+}
+
+/// An epoll file in another one is watched twice: here for its virtual sockets, and by the kernel. So deep
+/// nesting, which could be a circle, is left to the kernel alone.
+Answer on_epoll_ctl(Call& call) {
+  const std::shared_ptr<File> epoll = call.process.files.known(call.integer(0));
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(2));
+  if (!epoll || !epoll->is_epoll) return Answer::go_on();
+  epoll->has_kernel_watches |= !file || !file->socket;
+  if (!file || (!file->socket && !file->is_epoll)) return Answer::go_on();
+  const auto is_inner_epoll = [](const auto& each) {
+    const std::shared_ptr<File> inner = each.second.file.lock();
+    return inner && inner->is_epoll;
+  };
+  if (file == epoll || std::ranges::any_of(file->watches, is_inner_epoll)) return Answer::go_on();
+  const auto known = epoll->watches.find(call.integer(2));
+  const bool is_known = known != epoll->watches.end() && known->second.file.lock() == file;
+  const int error = call.integer(1) == EPOLL_CTL_ADD ? (is_known ? -EEXIST : 0) : (is_known ? 0 : -ENOENT);
+  if (error == 0 && call.integer(1) == EPOLL_CTL_DEL) {
+    epoll->watches.erase(known);
+  } else if (error == 0) {
+    const auto wanted = call.get<epoll_event>(3);
+    epoll->watches[call.integer(2)] = {.file = file, .events = wanted.events, .data = wanted.data.u64};
+    if (!epoll->ready) epoll->ready = std::make_shared<std::set<int>>();
+    epoll->ready->insert(call.integer(2));
+    if (file->socket) file->socket->add_watcher(epoll->ready, call.integer(2));
+  }
+  return file->socket ? Answer::give(error) : Answer::go_on();
+}
+
+}  // namespace
+
+bool has_virtual_events(const File& epoll) {
+  if (!epoll.ready) return false;
+  for (auto entry = epoll.ready->begin(); entry != epoll.ready->end();)
+    if (take_events(epoll, entry) != 0) return true;
+  return false;
+}
+
+/// Goes on after the socket that it reported last, so none has to wait for ever.
+std::optional<Answer> give_virtual_events(Call& call, File& epoll) {
+  constexpr std::size_t kMostEvents = 1'024;
+  if (!epoll.ready) return {};
+  const std::size_t most = std::min(static_cast<std::size_t>(call.integer(2)), kMostEvents);
+  std::vector<epoll_event> events;
+  auto entry = epoll.ready->upper_bound(epoll.last_reported);
+  for (std::size_t left = epoll.ready->size(); left > 0 && events.size() < most; --left) {
+    if (entry == epoll.ready->end()) entry = epoll.ready->begin();
+    const int descriptor = *entry;
+    const std::uint32_t happened = take_events(epoll, entry);
+    if (happened == 0) continue;
+    File::Watch& watch = epoll.watches.at(descriptor);
+    events.push_back({happened, {.u64 = watch.data}});
+    note_reported(watch);
+    if (events.size() == most) epoll.last_reported = descriptor;
+  }
+  if (events.empty()) return {};
+  if (const std::size_t own = events.size(); own < most && epoll.has_kernel_watches) {
+    constexpr std::size_t kMostOfKernel = 16;
+    events.resize(std::min(most, own + kMostOfKernel));
+    const int more = epoll_wait(epoll.ours.number(), &events[own], static_cast<int>(events.size() - own), 0);
+    events.resize(own + static_cast<std::size_t>(std::max(more, 0)));
+  }
+  const std::string_view bytes(reinterpret_cast<const char*>(events.data()),
+                               events.size() * sizeof(epoll_event));
+  return Answer::give(
+      call.process.write_before(call.machine.now, call.argument(1), bytes) ? std::ssize(events) : -EFAULT);
+}
+
+Family network_watch_calls() {
+  TrappedCall wait = {HEARSAY_CALL(epoll_pwait), handle_without_network};
+  wait.is_skipped_if = {{0, kEpollOfGo}, {2, kEventsOfGo}, {3, 0}};
+  return {{HEARSAY_CALL(epoll_ctl), on_epoll_ctl}, wait};
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,99 @@
+// Writes to pipes and Unix sockets. In the kernel, a write that finds no room would wait in real time. So if
+// it may have to wait, we write in place of the process, piece by piece.
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <climits>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "host/syscalls/files.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// The bytes that the call has not yet written, or the first of them. Empty if they cannot be read.
+std::string next_piece(const Call& call, const std::vector<Buffer>& buffers) {
+  constexpr std::uint64_t kMost = 1 << 18;  // more than a datagram can have by default
+  std::string bytes;
+  std::uint64_t from = call.thread.moved;
+  for (const Buffer& buffer : buffers) {
+    const std::uint64_t skipped = std::min(from, buffer.size);
+    const std::size_t before = bytes.size();
+    bytes.resize(before + std::min(buffer.size - skipped, kMost - before));
+    if (!call.process.read(buffer.address + skipped, bytes.data() + before, bytes.size() - before)) return "";
+    from -= skipped;
+  }
+  return bytes;
+}
+
+/// Returns a count, or a negative errno.
+long write_at_once(const File& file, const std::string& bytes) {
+  const int number = file.ours.number();
+  const int flags = fcntl(number, F_GETFL);
+  fcntl(number, F_SETFL, flags | O_NONBLOCK);
+  const long count = file.kind == File::Kind::socket ? send(number, bytes.data(), bytes.size(), MSG_NOSIGNAL)
+                                                     : write(number, bytes.data(), bytes.size());
+  const int error = errno;
+  fcntl(number, F_SETFL, flags);
+  return count < 0 ? -error : count;
+}
+
+std::optional<Answer> give_written(Call& call) {
+  if (call.thread.moved == 0) return Answer::go_on();
+  return Answer::give(static_cast<std::int64_t>(call.thread.moved));
+}
+
+/// The kernel itself gives an error, with its signal. It also passes descriptors.
+std::optional<Answer> write_what_fits(Call& call) {
+  const std::shared_ptr<File> file = call.file(call.integer(0));
+  if (!file) return give_written(call);
+  const std::vector<Buffer> buffers = buffers_of(call);
+  std::uint64_t size = 0;
+  for (const Buffer& buffer : buffers) size += std::min<std::uint64_t>(buffer.size, INT_MAX);
+  const bool has_control = call.number() == SYS_sendmsg && call.get<msghdr>(1).msg_controllen > 0;
+  if ((size <= PIPE_BUF || has_control) && call.thread.moved == 0 && events_of(call, *file, POLLOUT) != 0)
+    return Answer::go_on();
+  if (has_control) return {};
+  if ((events_of(call, *file, 0) & POLLERR) != 0) return give_written(call);
+  for (bool has_drained = false; call.thread.moved < size;) {
+    const std::string piece = next_piece(call, buffers);
+    const long count = piece.empty() ? -EFAULT : write_at_once(*file, piece);
+    if (count == -EAGAIN && std::exchange(has_drained, true)) return {};
+    if (count == -EAGAIN) {
+      call.machine.standard.drain();  // the pipe may be /dev/stdout
+      continue;
+    }
+    if (count < 0) break;
+    call.thread.moved += static_cast<std::uint64_t>(count);
+    call.machine.has_written = true;
+    has_drained = false;
+  }
+  return give_written(call);
+}
+
+}  // namespace
+
+Answer wait_to_write(Call& asked) {
+  const bool sends = asked.number() == SYS_sendto || asked.number() == SYS_sendmsg;
+  const std::shared_ptr<File> file =
+      sends ? asked.process.files.known(asked.integer(0)) : asked.file(asked.integer(0));
+  if (!file || (file->kind != File::Kind::pollable && file->kind != File::Kind::socket) ||
+      (flags_of_transfer(asked) & MSG_DONTWAIT) != 0 || is_non_blocking(asked, *file))
+    return Answer::go_on();
+  asked.thread.moved = 0;
+  return asked.wait_for(
+      {.attempt = write_what_fits,
+       .on_timeout =
+           [](Call& call) { return call.thread.moved == 0 ? Answer::give(-EAGAIN) : *give_written(call); },
+       .on_signal = give_written},
+      timeout_of_real(*file, SO_SNDTIMEO));
+}
+
+}  // namespace hearsay::host

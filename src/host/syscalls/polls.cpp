@@ -1,0 +1,236 @@
+// Calls that wait until one of several files is ready: poll, select and epoll.
+
+#include <poll.h>
+#include <sys/select.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <vector>
+
+#include "host/syscalls/files.hpp"
+#include "host/syscalls/network/network.hpp"
+#include "host/syscalls/table.hpp"
+
+namespace hearsay::host {
+namespace {
+
+constexpr std::uint64_t kMostPolled = 1 << 16;
+
+/// The timeout of a call, from its argument `which`. Negative if it is invalid.
+Nanos timeout_in_milliseconds(const Call& call, int which) {
+  return call.integer(which) < 0 ? kForever : call.integer(which) * kNanosInMillisecond;
+}
+
+Nanos timeout_in_timespec(const Call& call, int which) {
+  if (call.argument(which) == 0) return kForever;
+  const auto time = call.get<timespec>(which);
+  return is_valid(time) ? nanos(time) : -1;
+}
+
+/// Where the signals are that the call blocks while it waits; 0: it blocks those that the thread blocks.
+std::uint64_t mask_address(const Call& call) {
+  switch (call.number()) {
+    case SYS_ppoll:
+      return call.argument(3);
+    case SYS_pselect6:
+      return call.get<std::uint64_t>(5);
+    case SYS_epoll_pwait:
+    case SYS_epoll_pwait2:
+      return call.argument(4);
+    default:
+      return 0;
+  }
+}
+
+/// Whether the call unblocks a signal that is pending.
+bool lets_signal_in(const Call& call) {
+  const std::uint64_t mask = call.machine.has_had_signals ? mask_address(call) : 0;
+  return mask != 0 && (call.pending_signals() & ~call.process.at<std::uint64_t>(mask)) != 0;
+}
+
+/// Lets the kernel make the call, since only it can change the mask and deliver the signal. It does so only
+/// if it finds none of the files ready.
+Answer go_on_to_signal(const Call& call, const std::vector<int>& descriptors) {
+  for (const int descriptor : descriptors)
+    if (const std::shared_ptr<File> socket = virtual_socket(call, descriptor)) look_idle(*socket);
+  return Answer::go_on();
+}
+
+/// A call with a mask of its own has seen all signals that it lets in already.
+std::optional<Answer> interrupt_poll(Call& call) {
+  if (mask_address(call) != 0) return {};
+  return Answer::give(-EINTR);
+}
+
+void look_at_files(const Call& call, std::vector<pollfd>& files) {
+  for (pollfd& each : files) {
+    const std::shared_ptr<File> file = each.fd < 0 ? nullptr : call.file(each.fd);
+    each.revents =
+        file ? events_of(call, *file, each.events) : static_cast<short>(each.fd < 0 ? 0 : POLLNVAL);
+  }
+}
+
+/// A call without a timeout has found nothing to read from this descriptor.
+void note_endless_wait(const Call& call, int descriptor) {
+  if (const std::shared_ptr<File> file = virtual_socket(call, descriptor)) file->socket->note_wait();
+}
+
+// ---- poll
+
+Nanos timeout_of_poll(const Call& call) {
+  return call.number() == SYS_poll ? timeout_in_milliseconds(call, 2) : timeout_in_timespec(call, 2);
+}
+
+/// Returns nothing if no file is ready, unless the call `ends` anyway.
+std::optional<Answer> look_for_poll(Call& call, bool ends) {
+  std::vector<pollfd> files(call.argument(1));
+  if (!call.process.read(call.argument(0), files.data(), files.size() * sizeof(pollfd)))
+    return Answer::give(-EFAULT);
+  look_at_files(call, files);
+  const auto ready = std::ssize(files) - std::ranges::count(files, 0, &pollfd::revents);
+  if (ready == 0 && !ends) {
+    if (timeout_of_poll(call) == kForever)
+      for (const pollfd& each : files)
+        if (each.fd >= 0 && (each.events & POLLIN) != 0) note_endless_wait(call, each.fd);
+    if (!lets_signal_in(call)) return {};
+    std::vector<int> descriptors;
+    for (const pollfd& each : files)
+      if (each.fd >= 0) descriptors.push_back(each.fd);
+    return go_on_to_signal(call, descriptors);
+  }
+  call.process.write(call.argument(0), files.data(), files.size() * sizeof(pollfd));
+  if (call.number() == SYS_ppoll && call.thread.wait.until != kForever)
+    call.put(2, timespec_of(call.time_left()));
+  return Answer::give(ready);
+}
+
+Answer on_poll(Call& asked) {
+  const Nanos timeout = timeout_of_poll(asked);
+  if (timeout < 0 || asked.argument(1) > kMostPolled) return Answer::give(-EINVAL);
+  return asked.wait_for({.attempt = [](Call& call) { return look_for_poll(call, false); },
+                         .on_timeout = [](Call& call) { return *look_for_poll(call, true); },
+                         .on_signal = interrupt_poll},
+                        timeout);
+}
+
+// ---- select
+
+/// Linux writes how much of the timeout is left.
+void tell_time_left(const Call& call) {
+  if (call.thread.wait.until == kForever) return;
+  if (call.number() == SYS_select)
+    call.put(4, timeval_of(call.time_left()));
+  else
+    call.put(4, timespec_of(call.time_left()));
+}
+
+std::optional<Answer> look_for_select(Call& call, bool ends) {
+  constexpr std::array<short, 3> kAsked = {POLLIN, POLLOUT, POLLPRI};
+  constexpr std::array<int, 3> kReady = {POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI};
+  const auto count = std::min<std::size_t>(static_cast<std::size_t>(call.integer(0)), kMostPolled);
+  const std::size_t words = (count + 63) / 64;
+  std::array<std::vector<std::uint64_t>, 3> sets;
+  std::int64_t ready = 0;
+  std::vector<int> descriptors;
+  std::vector<int> awaited;  // The call waits to read from these, without a timeout.
+  for (std::size_t which = 0; which < 3; ++which) {
+    const std::uint64_t address = call.argument(static_cast<int>(which) + 1);
+    if (address == 0) continue;
+    std::vector<std::uint64_t>& set = sets[which];
+    set.resize(words);
+    if (!call.process.read(address, set.data(), 8 * words)) return Answer::give(-EFAULT);
+    for (std::size_t number = 0; number < 64 * words; ++number) {
+      const std::uint64_t bit = std::uint64_t{1} << number % 64;
+      if ((set[number / 64] & bit) == 0) continue;
+      const std::shared_ptr<File> file = number < count ? call.file(static_cast<int>(number)) : nullptr;
+      if (!file && number < count) return Answer::give(-EBADF);
+      if (file) descriptors.push_back(static_cast<int>(number));
+      if (file && (events_of(call, *file, kAsked[which]) & kReady[which]) != 0)
+        ++ready;
+      else
+        set[number / 64] &= ~bit;
+      if (file && which == 0 && call.argument(4) == 0) awaited.push_back(static_cast<int>(number));
+    }
+  }
+  if (ready == 0)
+    for (const int descriptor : awaited) note_endless_wait(call, descriptor);
+  if (ready == 0 && !ends && !lets_signal_in(call)) return {};
+  tell_time_left(call);
+  if (ready == 0 && !ends) return go_on_to_signal(call, descriptors);
+  for (std::size_t which = 0; which < 3; ++which)
+    call.process.write(call.argument(static_cast<int>(which) + 1), sets[which].data(),
+                       8 * sets[which].size());
+  return Answer::give(ready);
+}
+
+Answer on_select(Call& asked) {
+  const Nanos timeout = asked.number() == SYS_select && asked.argument(4) != 0
+                            ? nanos(asked.get<timeval>(4))
+                            : timeout_in_timespec(asked, 4);
+  if (timeout < 0 || asked.integer(0) < 0) return Answer::give(-EINVAL);
+  return asked.wait_for({.attempt = [](Call& call) { return look_for_select(call, false); },
+                         .on_timeout = [](Call& call) { return *look_for_select(call, true); },
+                         .on_signal =
+                             [](Call& call) {
+                               tell_time_left(call);
+                               return interrupt_poll(call);
+                             }},
+                        timeout);
+}
+
+// ---- epoll
+
+/// An epoll file is readable if it has events. But in this process, a signalfd in it would show our own
+/// signals.
+std::optional<Answer> look_for_epoll(Call& call) {
+  call.machine.standard.flush();
+  const std::uint64_t awaited = call.machine.has_had_signals ? call.process.files.signals() : 0;
+  if ((awaited != 0 && (call.pending_signals() & awaited) != 0) || lets_signal_in(call))
+    return Answer::go_on();
+  if (const std::shared_ptr<File> epoll = call.process.files.known(call.integer(0))) {
+    if (const std::optional<Answer> answer = give_virtual_events(call, *epoll)) return answer;
+    if (epoll->ready && !epoll->has_kernel_watches) return {};
+  }
+  return go_on_if_readable(call);
+}
+
+/// Go rounds its timeout down, wakes too early, and waits another millisecond. We spare it the first wake.
+Answer on_epoll_wait(Call& call) {
+  Nanos timeout =
+      call.number() == SYS_epoll_pwait2 ? timeout_in_timespec(call, 3) : timeout_in_milliseconds(call, 3);
+  if (timeout < 0 || call.integer(2) <= 0) return Answer::give(-EINVAL);
+  if (call.process.is_go && timeout > kNanosInMillisecond) timeout = later(timeout, kNanosInMillisecond);
+  return call.wait_for({.attempt = look_for_epoll, .on_signal = interrupt_poll, .has_no_work = true},
+                       timeout);
+}
+
+}  // namespace
+
+short events_of(const Call& call, const File& file, short events) {
+  if (file.kind == File::Kind::plain || file.kind == File::Kind::random)
+    return static_cast<short>(events & (POLLIN | POLLOUT | POLLRDNORM | POLLWRNORM));
+  if (file.socket) return static_cast<short>(file.socket->events() & (events | POLLERR | POLLHUP));
+  if (has_virtual_events(file)) return static_cast<short>(events & POLLIN);
+  if (file.kind == File::Kind::signals)
+    return static_cast<short>((call.pending_signals() & file.signals) != 0 ? events & POLLIN : 0);
+  if (file.kind == File::Kind::output)
+    call.machine.standard.drain();
+  else
+    call.machine.standard.flush();
+  pollfd ours = {file.ours.number(), events, 0};
+  while (poll(&ours, 1, 0) < 0 && errno == EINTR) continue;
+  return ours.revents;
+}
+
+Family poll_calls() {
+  return {{HEARSAY_CALL(poll), on_poll},
+          {HEARSAY_CALL(ppoll), on_poll},
+          {HEARSAY_CALL(select), on_select},
+          {HEARSAY_CALL(pselect6), on_select},
+          {HEARSAY_CALL(epoll_wait), on_epoll_wait},
+          {HEARSAY_CALL(epoll_pwait), on_epoll_wait},
+          {HEARSAY_CALL(epoll_pwait2), on_epoll_wait}};
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,235 @@
+// Real sockets within one node. The world outside has real time, so a node that reaches it cannot have
+// virtual time. On a virtual network, such a node is refused instead.
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstddef>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "host/errors.hpp"
+#include "host/filter.hpp"
+#include "host/net/stack.hpp"
+#include "host/syscalls/files.hpp"
+#include "host/syscalls/network/network.hpp"
+#include "host/syscalls/table.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// A netlink socket takes the id of its process as its address, so the process must make it.
+Answer on_socket(Call& call) {
+  if (call.integer(0) == AF_NETLINK) return Answer::go_on();
+  const int type = call.integer(1);
+  return give_file(call, File::Kind::socket,
+                   Descriptor(socket(call.integer(0), type | SOCK_CLOEXEC, call.integer(2))), type);
+}
+
+Answer on_socketpair(Call& call) {
+  std::array<int, 2> pair = {};
+  if (socketpair(call.integer(0), call.integer(1) | SOCK_CLOEXEC, call.integer(2), pair.data()) != 0)
+    return Answer::give(-errno);
+  return give_pair(call, File::Kind::socket, pair, call.integer(1), 3);
+}
+
+/// One spelling for each path, whichever folder the process is in.
+std::string resolved(const Call& call, const std::string& path) {
+  std::error_code error;
+  const std::filesystem::path found = std::filesystem::weakly_canonical(call.reachable(path), error);
+  return error ? path : found.string();
+}
+
+/// What tells a file from all others, under any name. Empty if there is no such file.
+std::string identity_of(const std::string& path) {
+  struct statx is = {};
+  if (statx(AT_FDCWD, path.c_str(), 0, STATX_INO | STATX_BTIME, &is) != 0) return "";
+  return fmt::format("{}:{} {} {}.{}", is.stx_dev_major, is.stx_dev_minor, is.stx_ino, is.stx_btime.tv_sec,
+                     is.stx_btime.tv_nsec);
+}
+
+/// Whether some socket has this abstract name.
+bool is_taken(const std::string& local) {
+  std::string ending = ' ' + local;
+  std::ranges::replace(ending, '\0', '@');
+  std::ifstream all("/proc/net/unix");
+  for (std::string line; std::getline(all, line);)
+    if (line.ends_with(ending)) return true;
+  return false;
+}
+
+/// The path or the abstract name in a sockaddr; empty: it is no local one.
+std::string local_address(const Call& call, std::uint64_t at, std::uint64_t given) {
+  constexpr std::uint64_t kFamily = offsetof(sockaddr_un, sun_path);
+  sockaddr_un address = {};
+  const std::uint64_t size =
+      std::clamp<std::uint64_t>(static_cast<socklen_t>(given), kFamily, sizeof address);
+  call.process.read(at, &address, size);
+  if (address.sun_family != AF_UNIX) return "";
+  const bool is_abstract = address.sun_path[0] == 0;
+  if (is_abstract) return {address.sun_path, size - kFamily};
+  return {address.sun_path, strnlen(address.sun_path, size - kFamily)};
+}
+
+std::set<std::string>& own_sockets(Machine& machine) {
+  return machine.network != nullptr ? machine.network->own_sockets() : machine.own_sockets;
+}
+
+/// A name that is taken cannot be bound, so it stays that of another program. Replaces the port by 0, so that
+/// parallel runs each get a free port and do not conflict.
+Answer on_bind(Call& call) {
+  const std::string local = local_address(call, call.argument(1), call.argument(2));
+  if (local.starts_with('\0')) {
+    if (!is_taken(local)) own_sockets(call.machine).insert(local);
+  } else if (!local.empty()) {
+    if (identity_of(call.reachable(local)).empty()) call.machine.bound = call.reachable(local);
+    if (call.machine.network != nullptr)
+      net::Remarks::add(call.machine.network->remarks.bound, resolved(call, local));
+  }
+  const auto family = call.get<sa_family_t>(1);
+  static_assert(offsetof(sockaddr_in, sin_port) == offsetof(sockaddr_in6, sin6_port));
+  if (family == AF_INET || family == AF_INET6)
+    call.process.put(call.argument(1) + offsetof(sockaddr_in, sin_port), in_port_t{0});
+  return Answer::go_on();
+}
+
+bool is_elsewhere(const Call& call, std::uint64_t address) {
+  const auto family = address == 0 ? sa_family_t{AF_UNSPEC} : call.process.at<sa_family_t>(address);
+  return family != AF_NETLINK && family != AF_UNSPEC;
+}
+
+/// For a call that connects or sends to a sockaddr. Some functions of the C library connect to a path, to
+/// find out whether a system service runs.
+Answer reach(const Call& call, std::uint64_t address, std::uint64_t size, const char* what) {
+  if (!is_elsewhere(call, address)) return Answer::go_on();
+  const std::string path = local_address(call, address, size);
+  net::Stack* const network = call.machine.network;
+  const bool is_file = !path.empty() && path[0] != 0;
+  const std::string identity = is_file ? identity_of(call.reachable(path)) : path;
+  if (own_sockets(call.machine).contains(identity)) {
+    if (network != nullptr) network->hidden_work = network->hidden_work.value_or(0);
+    return Answer::go_on();
+  }
+  if (is_file && identity.empty()) return Answer::go_on();
+  if (network == nullptr) throw NotVirtual(what);
+  if (!path.empty() && !path.ends_with("/nscd/socket"))
+    network->note_outside(is_file ? resolved(call, path) : '@' + path.substr(1));
+  return Answer::give(-ECONNREFUSED);
+}
+
+/// Whether the listener that a connect names has a full queue. We try to connect a socket that is connected
+/// already. That changes nothing, and Linux fails with EAGAIN for a full queue before it fails with EISCONN.
+bool finds_full_queue(const Call& call, const File& file) {
+  std::string name = local_address(call, call.argument(1), call.argument(2));
+  int type = 0;
+  socklen_t size = sizeof type;
+  getsockopt(file.ours.number(), SOL_SOCKET, SO_TYPE, &type, &size);
+  if (name.empty() || (type != SOCK_STREAM && type != SOCK_SEQPACKET)) return false;
+  Descriptor place;  // our path to it may be too long for a sockaddr
+  if (!name.starts_with('\0')) {
+    place = Descriptor(open(call.reachable(name).c_str(), O_PATH | O_CLOEXEC));
+    if (!place) return false;
+    name = fmt::format("/proc/self/fd/{}", place.number());
+  }
+  std::array<int, 2> pair = {};
+  if (socketpair(AF_UNIX, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, pair.data()) != 0) return false;
+  const std::array ends = {Descriptor(pair[0]), Descriptor(pair[1])};
+  sockaddr_un address = {AF_UNIX, {}};
+  size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) +
+                                name.copy(address.sun_path, sizeof address.sun_path));
+  return connect(ends[0].number(), reinterpret_cast<sockaddr*>(&address), size) != 0 && errno == EAGAIN;
+}
+
+/// The process connects by itself, so that the listener sees its credentials.
+std::optional<Answer> connect_if_room(Call& call) {
+  const Answer answer = reach(call, call.argument(1), call.argument(2), "it connects to a server");
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  if (answer.kind == Answer::Kind::go_on && file && finds_full_queue(call, *file)) return {};
+  return answer;
+}
+
+Answer on_connect(Call& call) {
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  return file ? wait_to_connect(call, *file, connect_if_room)
+              : connect_if_room(call).value_or(Answer::go_on());
+}
+
+Answer on_send(Call& call) {
+  constexpr const char* kWhat = "it sends network packets";
+  const bool has_header = call.number() != SYS_sendto;
+  const auto header = has_header ? call.get<msghdr>(1) : msghdr{};
+  const std::uint64_t name = has_header ? reinterpret_cast<std::uint64_t>(header.msg_name) : call.argument(4);
+  if (name == 0 && call.number() != SYS_sendmmsg) return wait_to_write(call);
+  return reach(call, name, has_header ? header.msg_namelen : call.argument(5), kWhat);
+}
+
+std::optional<Answer> accept_connection(Call& call) {
+  const std::shared_ptr<File> listener = call.file(call.integer(0));
+  if (!listener) return Answer::give(-EBADF);
+  if (events_of(call, *listener, POLLIN) == 0) return {};
+  const int flags = call.number() == SYS_accept4 ? call.integer(3) : 0;
+  sockaddr_storage peer = {};
+  socklen_t size = sizeof peer;
+  Descriptor ours(
+      accept4(listener->ours.number(), reinterpret_cast<sockaddr*>(&peer), &size, flags | SOCK_CLOEXEC));
+  if (ours && call.argument(1) != 0) {
+    show_abstract_name(call, peer, size);
+    call.process.write(call.argument(1), &peer, std::min(size, call.get<socklen_t>(2)));
+    call.put(2, size);
+  }
+  return give_file(call, File::Kind::socket, std::move(ours), flags);
+}
+
+/// The kernel answers a netlink socket at once.
+Answer on_receive(Call& call) {
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  if (!file || file->kind != File::Kind::socket) return Answer::go_on();
+  if (call.number() == SYS_accept || call.number() == SYS_accept4)
+    return wait_to_read(call, *file, accept_connection);
+  return wait_to_read(call, *file, receive_from_abstract_name, (flags_of_transfer(call) & MSG_DONTWAIT) == 0);
+}
+
+}  // namespace
+
+Answer wait_to_connect(Call& call, const File& file, std::optional<Answer> (*attempt)(Call&)) {
+  return call.wait_for(
+      {.attempt = attempt,
+       .on_timeout = [](Call&) { return Answer::give(-EAGAIN); },
+       .on_signal = [](Call& woken) { return std::optional(Answer::give(-error_at_signal(woken))); }},
+      is_non_blocking(call, file) ? 0 : timeout_of_real(file, SO_SNDTIMEO));
+}
+
+void note_bound_socket(Machine& machine) {
+  if (machine.bound.empty()) return;
+  if (const std::string identity = identity_of(std::exchange(machine.bound, {})); !identity.empty())
+    own_sockets(machine).insert(identity);
+}
+
+Family socket_calls() {
+  return {{HEARSAY_CALL(socket), on_socket},
+          {HEARSAY_CALL(socketpair), on_socketpair},
+          {HEARSAY_CALL(bind), on_bind},
+          {HEARSAY_CALL(connect), on_connect},
+          {HEARSAY_CALL(sendto), on_send, {5, {0}, true}},
+          {HEARSAY_CALL(sendmsg), on_send, {5, {kLaunchMark}, true}},
+          {HEARSAY_CALL(sendmmsg), on_send},
+          {HEARSAY_CALL(accept), on_receive},
+          {HEARSAY_CALL(accept4), on_receive},
+          {HEARSAY_CALL(recvfrom), on_receive},
+          {HEARSAY_CALL(recvmsg), on_receive}};
+}
+
+}  // namespace hearsay::host

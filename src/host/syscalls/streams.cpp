@@ -1,0 +1,183 @@
+// Calls that read and write. We copy the node's standard input and output straight to and from its memory.
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <climits>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "host/syscalls/files.hpp"
+#include "host/syscalls/random.hpp"
+#include "host/syscalls/table.hpp"
+#include "host/syscalls/timers.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// Calls `use` with each buffer of a read or write, until it returns false.
+void for_each_buffer(const Call& call, auto use) {
+  if (call.number() == SYS_read || call.number() == SYS_write)
+    return static_cast<void>(use(Buffer{call.argument(1), call.argument(2)}));
+  for (const Buffer& buffer : buffers_of(call))
+    if (!use(buffer)) return;
+}
+
+std::optional<Answer> read_input(Call& call) {
+  End& end = call.machine.standard;
+  if (!end.is_pipe_empty()) return Answer::go_on();
+  if (end.unsent().empty()) return end.is_closed() ? std::optional(Answer::give(0)) : std::nullopt;
+  std::size_t count = 0;
+  for_each_buffer(call, [&](const Buffer& buffer) {
+    const std::string_view bytes = end.unsent().substr(count, buffer.size);
+    if (!call.process.write_before(call.machine.now, buffer.address, bytes)) return false;
+    count += bytes.size();
+    return true;
+  });
+  end.sent(count);
+  return Answer::give(count == 0 ? -EFAULT : static_cast<std::int64_t>(count));
+}
+
+Answer read_random(Call& call) {
+  std::int64_t count = 0;
+  for_each_buffer(call, [&](const Buffer& buffer) {
+    const std::uint64_t drawn = draw_into(call.process, buffer.address, buffer.size);
+    count += static_cast<std::int64_t>(drawn);
+    return drawn == buffer.size;
+  });
+  return Answer::give(count);
+}
+
+std::optional<Answer> read_timer(Call& call) {
+  const std::shared_ptr<File> file = call.file(call.integer(0));
+  return file && file->is_cancelled && take_expirations(*file) ? Answer::give(-ECANCELED)
+                                                               : go_on_if_readable(call);
+}
+
+Answer on_read(Call& call) {
+  const std::shared_ptr<File> file = call.file(call.integer(0));
+  if (!file || file->kind == File::Kind::plain || file->kind == File::Kind::output || call.argument(2) == 0)
+    return Answer::go_on();
+  if (file->kind == File::Kind::random) return read_random(call);
+  const bool is_input = file->kind == File::Kind::input;
+  Answer answer = wait_to_read(call, *file,
+                               is_input                          ? read_input
+                               : file->kind == File::Kind::timer ? read_timer
+                                                                 : go_on_if_readable);
+  answer.waits.reads_input = is_input;
+  return answer;
+}
+
+/// Returns nothing if the process has no such memory.
+std::optional<std::string> bytes_to_write(const Call& call, std::uint64_t most) {
+  std::string bytes;
+  bool fails = false;
+  for_each_buffer(call, [&](const Buffer& buffer) {
+    const std::size_t before = bytes.size();
+    bytes.resize(before + std::min(buffer.size, most - before));
+    fails = !call.process.read(buffer.address, bytes.data() + before, bytes.size() - before);
+    return !fails;
+  });
+  return fails ? std::nullopt : std::optional(std::move(bytes));
+}
+
+void note_output(Call& call, std::string_view bytes, bool is_relayed) {
+  Machine& machine = call.machine;
+  call.process.output.add(call.thread.id, machine.now, bytes);
+  if (!machine.standard.is_full())
+    machine.traces.add(call.thread.id, call.thread.printing, machine.now, bytes, is_relayed);
+}
+
+/// Whether the call writes standard output or error to a wrapper or a file, or has opened them again by their
+/// names. What a user sends to /dev/null is no evidence.
+bool writes_output_elsewhere(Call& call) {
+  const int number = call.integer(0);
+  const std::shared_ptr<File> file = call.file(number);
+  if (!file) return false;
+  if (number != STDOUT_FILENO && number != STDERR_FILENO)
+    return file->is_reopened && file->kind == File::Kind::pollable;
+  std::error_code error;
+  return file->kind != File::Kind::plain ||
+         std::filesystem::read_symlink(path_of_file(call.process.id(), number), error) != "/dev/null";
+}
+
+/// Without a network or a disk, only writes to the descriptors 1 and 2 are trapped.
+Answer on_write(Call& call) {
+  constexpr std::uint64_t kMost = 64 << 20;  // bytes in one call; the program writes the rest again
+  constexpr std::uint64_t kMostRelayed = 1 << 20;
+  Machine& machine = call.machine;
+  const bool notes_output = machine.traces.begins != nullptr;
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  if (!file || file->kind != File::Kind::output) {
+    if (notes_output && writes_output_elsewhere(call))
+      note_output(call, bytes_to_write(call, kMostRelayed).value_or(""), true);
+    return wait_to_write(call);
+  }
+  if (file.use_count() > 2) machine.standard.drain();  // what came through other descriptors goes first
+  const std::optional<std::string> written = bytes_to_write(call, kMost);
+  if (!written) return Answer::give(-EFAULT);
+  const std::string& bytes = *written;
+  if (notes_output) note_output(call, bytes, false);
+  machine.standard.receive(bytes);
+  machine.has_stopped = machine.stops_after && machine.stops_after(bytes);
+  return machine.has_stopped ? Answer::wait({}) : Answer::give(static_cast<std::int64_t>(bytes.size()));
+}
+
+}  // namespace
+
+bool is_non_blocking(const Call& call, const File& file) {
+  const long flags = file.is_reopened ? file_info(call.process.id(), call.integer(0), "flags:", 8)
+                                      : fcntl(file.ours.number(), F_GETFL);
+  return (flags & O_NONBLOCK) != 0;
+}
+
+Nanos timeout_of_real(const File& file, int option) {
+  timeval timeout = {};
+  socklen_t size = sizeof timeout;
+  if (file.kind == File::Kind::socket) getsockopt(file.ours.number(), SOL_SOCKET, option, &timeout, &size);
+  return nanos(timeout) == 0 ? kForever : nanos(timeout);
+}
+
+std::vector<Buffer> buffers_at(const Call& call, std::uint64_t address, std::uint64_t count) {
+  std::vector<Buffer> buffers(std::min<std::uint64_t>(count, IOV_MAX));
+  call.process.read(address, buffers.data(), buffers.size() * sizeof(Buffer));
+  return buffers;
+}
+
+std::vector<Buffer> buffers_of(const Call& call) {
+  const int number = call.number();
+  if (number == SYS_read || number == SYS_write || number == SYS_sendto || number == SYS_recvfrom)
+    return {{call.argument(1), call.argument(2)}};
+  if (number != SYS_sendmsg && number != SYS_recvmsg)
+    return buffers_at(call, call.argument(1), call.argument(2));
+  const auto header = call.get<msghdr>(1);
+  return buffers_at(call, reinterpret_cast<std::uint64_t>(header.msg_iov), header.msg_iovlen);
+}
+
+std::optional<Answer> go_on_if_readable(Call& call) {
+  const std::shared_ptr<File> file = call.file(call.integer(0));
+  if (file && events_of(call, *file, POLLIN) == 0) return {};
+  if (call.number() == SYS_recvmsg && !call.machine.passed.empty()) call.machine.receives = &call.process;
+  return Answer::go_on();
+}
+
+Answer wait_to_read(Call& call, const File& file, std::optional<Answer> (*attempt)(Call&), bool may_wait) {
+  const Nanos timeout = !may_wait || is_non_blocking(call, file) ? 0 : timeout_of_real(file, SO_RCVTIMEO);
+  return call.wait_for({.attempt = attempt, .on_timeout = [](Call&) { return Answer::give(-EAGAIN); }},
+                       timeout);
+}
+
+Family stream_calls() {
+  const Condition to_output_or_error = {0, {STDOUT_FILENO, STDERR_FILENO}};
+  return {{HEARSAY_CALL(read), on_read},
+          {HEARSAY_CALL(readv), on_read},
+          {HEARSAY_CALL(write), on_write, to_output_or_error, true},
+          {HEARSAY_CALL(writev), on_write, to_output_or_error, true}};
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,67 @@
+#include "host/syscalls/table.hpp"
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+
+#include "base/check.hpp"
+
+namespace hearsay::host {
+namespace {
+
+constexpr std::size_t kCallNumbers = 512;
+
+std::array<std::atomic<std::uint64_t>, kCallNumbers> call_counts;
+
+const TrappedCall* row_of(const std::vector<TrappedCall>& table, int number) {
+  const auto found = std::ranges::lower_bound(table, number, {}, &TrappedCall::number);
+  return found != table.end() && found->number == number ? &*found : nullptr;
+}
+
+std::vector<TrappedCall> with_families(std::vector<TrappedCall> table, const std::vector<Family>& families) {
+  for (const Family& family : families)
+    for (const TrappedCall& row : family) {
+      std::erase_if(table, [&](const TrappedCall& other) { return other.number == row.number; });
+      if (row.number >= 0) table.push_back(row);
+    }
+  std::ranges::sort(table, {}, &TrappedCall::number);
+  return table;
+}
+
+}  // namespace
+
+const std::vector<TrappedCall>& trapped_calls(bool has_network) {
+// Declares the function of a family, and calls it.
+#define ROW(name)                 \
+  [] {                            \
+    extern Family name##_calls(); \
+    return name##_calls();        \
+  }()
+  static const std::vector<TrappedCall> plain =
+      with_families({}, {ROW(time), ROW(timer), ROW(futex), ROW(file), ROW(disk), ROW(stream), ROW(poll),
+                         ROW(socket), ROW(thread), ROW(signal), ROW(identity), ROW(random)});
+  static const std::vector<TrappedCall> with_network =
+      with_families(plain, {ROW(network_socket), ROW(network_option), ROW(network_byte), ROW(network_watch),
+                            ROW(network_machine), ROW(network_owner), ROW(user)});
+#undef ROW
+  return has_network ? with_network : plain;
+}
+
+const TrappedCall& trapped_call(int number, bool has_network) {
+  const TrappedCall* row = row_of(trapped_calls(has_network), number);
+  HEARSAY_CHECK(row != nullptr, "a trapped call has a handler");
+  return *row;
+}
+
+Answer handle_without_network(Call& call) {
+  const TrappedCall* row = row_of(trapped_calls(false), call.number());
+  return row != nullptr ? row->handle(call) : Answer::go_on();
+}
+
+void count_call(int number) {
+  call_counts.at(static_cast<std::size_t>(number)).fetch_add(1, std::memory_order_relaxed);
+}
+
+std::uint64_t count_of_call(int number) { return call_counts.at(static_cast<std::size_t>(number)); }
+
+}  // namespace hearsay::host

@@ -1,0 +1,58 @@
+#pragma once
+
+// All trapped calls. Each file of this folder has the handlers of one family, and their rows.
+
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "host/syscalls/call.hpp"
+
+namespace hearsay::host {
+
+/// A call is trapped only if the lower half of an argument has one of these values, or `unless` it has.
+/// Without values, it is always trapped.
+struct Condition {
+  std::size_t argument = 0;
+  std::vector<std::uint32_t> values = {};
+  bool unless = false;
+  std::uint32_t family = 0;  ///< if not 0: also all values that differ from this one only in their last byte
+};
+
+struct TrappedCall {
+  int number;
+  std::string_view name;
+  Answer (*handle)(Call& call);  ///< null: the call does nothing, and returns 0 without being trapped
+  Condition when = {};
+  bool is_write = false;  ///< without a network, it is trapped only in nodes that ask for that
+
+  /// If each of these arguments has its value, the call returns 0 without being trapped.
+  std::vector<std::pair<std::size_t, std::uint32_t>> is_skipped_if = {};
+
+  /// These calls are trapped only in nodes that ask for that. In others, a call that syncs does nothing: a
+  /// killed process loses nothing that it wrote. A call that gives a file another name is also trapped on a
+  /// network, since the file may be a socket that was just bound.
+  enum class OnFiles : std::uint8_t { none, looks, changes, names, syncs } files = OnFiles::none;
+
+  bool is_of_containers = false;  ///< Only programs in an image have this row.
+};
+
+/// The number and the name of a call, for its row.
+#define HEARSAY_CALL(name) SYS_##name, #name
+
+using Family = std::vector<TrappedCall>;
+
+/// Sorted by number. With a virtual network, the rows of calls/network come in, and replace others.
+const std::vector<TrappedCall>& trapped_calls(bool has_network);
+const TrappedCall& trapped_call(int number, bool has_network);
+
+/// Handles a call as in a node without a virtual network.
+Answer handle_without_network(Call& call);
+
+/// Counts the trapped calls of all nodes of this process, for the benchmark.
+void count_call(int number);
+std::uint64_t count_of_call(int number);
+
+}  // namespace hearsay::host

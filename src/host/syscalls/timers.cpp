@@ -1,0 +1,251 @@
+// Alarms, POSIX timers and timerfds. The kernel never sees them: they are timers of the machine.
+
+#include "host/syscalls/timers.hpp"
+
+#include <poll.h>
+#include <sys/eventfd.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <bit>
+#include <cerrno>
+#include <climits>
+#include <csignal>
+#include <utility>
+
+#include "host/proc.hpp"
+#include "host/syscalls/table.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// The kernel numbers the timers of processor time, from 0.
+constexpr int kFirstTimerId = 1 << 20;
+
+/// The kernel keeps the timers of processor time, and refuses those of any other clock.
+bool has_virtual_timers(clockid_t clock) {
+  return std::ranges::count(std::array{CLOCK_REALTIME, CLOCK_MONOTONIC, CLOCK_BOOTTIME, CLOCK_REALTIME_ALARM,
+                                       CLOCK_BOOTTIME_ALARM, CLOCK_TAI},
+                            clock) > 0;
+}
+
+bool is_valid_setting(const itimerspec& setting) {
+  return is_valid(setting.it_value) && is_valid(setting.it_interval);
+}
+
+/// A POSIX timer has at most one signal pending. It counts the others.
+void send_timer_signal(Timer& timer, std::int64_t expirations) {
+  const pid_t process = timer.process->id();
+  if (timer.id == 0) return static_cast<void>(kill(process, SIGALRM));
+  const bool is_pending =
+      (status_of(timer.thread != 0 ? timer.thread : process).pending & signal_bit(timer.signal)) != 0;
+  timer.overruns =
+      static_cast<int>(std::min<std::int64_t>(expirations + (is_pending ? timer.overruns : -1), INT_MAX));
+  if (is_pending) return;
+  siginfo_t info = {};
+  info.si_signo = timer.signal;
+  info.si_code = SI_TIMER;
+  info.si_timerid = timer.id;
+  info.si_overrun = timer.overruns;
+  info.si_value = std::bit_cast<sigval>(timer.value);
+  if (timer.thread != 0)
+    syscall(SYS_rt_tgsigqueueinfo, process, timer.thread, timer.signal, &info);
+  else
+    syscall(SYS_rt_sigqueueinfo, process, timer.signal, &info);
+}
+
+itimerspec setting_of(const Call& call, const Timer& timer) {
+  const Nanos left = timer.at == kForever ? 0 : std::max<Nanos>(timer.at - call.now(), 1);
+  return {timespec_of(timer.every), timespec_of(left)};
+}
+
+/// Sets a timer as the argument `wanted` says, and writes its old setting to the next argument.
+Answer set_timer(Call& call, Timer& timer, int wanted, bool is_absolute) {
+  const auto setting = call.get<itimerspec>(wanted);
+  if (call.argument(wanted) == 0 || !is_valid_setting(setting)) return Answer::give(-EINVAL);
+  call.put(wanted + 1, setting_of(call, timer));
+  timer.every = nanos(setting.it_interval);
+  timer.at = is_absolute ? std::max<Nanos>(call.machine.instant_of(setting.it_value, timer.shows_date), 0)
+                         : call.after(nanos(setting.it_value));
+  timer.is_set_to_date = is_absolute && timer.shows_date;
+  if (nanos(setting.it_value) == 0) timer.at = kForever;
+  return Answer::give(0);
+}
+
+// ---- The alarm of a process.
+
+Timer* timer_with_id(const Call& call, int id) {
+  const auto is_it = [&](const Timer& timer) { return timer.process == &call.process && timer.id == id; };
+  const auto found = std::ranges::find_if(call.machine.timers, is_it);
+  return found == call.machine.timers.end() ? nullptr : &*found;
+}
+
+Timer& alarm_of(const Call& call) {
+  if (Timer* timer = timer_with_id(call, 0)) return *timer;
+  return call.machine.timers.emplace_back(Timer{.process = &call.process, .signal = SIGALRM});
+}
+
+itimerval interval_of(const Call& call, const Timer& timer) {
+  const Nanos left = nanos(setting_of(call, timer).it_value);
+  return {timeval_of(timer.every), timeval_of(left == 0 ? 0 : std::max<Nanos>(left, 1000))};
+}
+
+/// Returns the seconds that were left: rounded, but not to 0.
+Answer on_alarm(Call& call) {
+  Timer& timer = alarm_of(call);
+  const Nanos left = nanos(setting_of(call, timer).it_value);
+  const auto seconds = static_cast<std::uint32_t>(call.argument(0));
+  timer.at = seconds == 0 ? kForever : call.after(seconds * kNanosInSecond);
+  timer.every = 0;
+  return Answer::give(left == 0 ? 0 : std::max<Nanos>((left + kNanosInSecond / 2) / kNanosInSecond, 1));
+}
+
+Answer on_setitimer(Call& call) {
+  const auto setting = call.get<itimerval>(1);
+  for (const timeval& time : {setting.it_value, setting.it_interval})
+    if (time.tv_sec < 0 || time.tv_usec < 0 || time.tv_usec >= 1'000'000) return Answer::give(-EINVAL);
+  Timer& timer = alarm_of(call);
+  call.put(2, interval_of(call, timer));
+  const bool is_off = nanos(setting.it_value) == 0;
+  timer.at = is_off ? kForever : call.after(nanos(setting.it_value));
+  timer.every = is_off ? 0 : nanos(setting.it_interval);
+  return Answer::give(0);
+}
+
+Answer on_getitimer(Call& call) {
+  call.put(1, interval_of(call, alarm_of(call)));
+  return Answer::give(0);
+}
+
+// ---- POSIX timers.
+
+Answer on_timer_create(Call& call) {
+  struct Event {  // the beginning of sigevent
+    std::uint64_t value;
+    int signal;
+    int notify;
+    pid_t thread;
+  };
+  if (!has_virtual_timers(call.integer(0))) return Answer::go_on();
+  int id = kFirstTimerId;
+  while (timer_with_id(call, id) != nullptr) ++id;
+  const Event event = call.argument(1) == 0 ? Event{static_cast<std::uint64_t>(id), SIGALRM, SIGEV_SIGNAL, 0}
+                                            : call.get<Event>(1);
+  const bool sends = event.notify != SIGEV_NONE;
+  if (std::ranges::count(std::array<int, 4>{SIGEV_SIGNAL, SIGEV_NONE, SIGEV_THREAD, SIGEV_THREAD_ID},
+                         event.notify) == 0 ||
+      (sends && (event.signal <= 0 || event.signal >= NSIG)))
+    return Answer::give(-EINVAL);
+  if (call.argument(2) == 0) return Answer::give(-EFAULT);
+  call.machine.timers.push_back({.process = &call.process,
+                                 .id = id,
+                                 .shows_date = shows_date(call.integer(0)),
+                                 .signal = sends ? event.signal : 0,
+                                 .thread = event.notify == SIGEV_THREAD_ID ? event.thread : 0,
+                                 .value = event.value});
+  call.put(2, id);
+  return Answer::give(0);
+}
+
+Answer on_posix_timer(Call& call) {
+  Timer* timer = call.integer(0) >= kFirstTimerId ? timer_with_id(call, call.integer(0)) : nullptr;
+  if (timer == nullptr) return Answer::go_on();
+  switch (call.number()) {
+    case SYS_timer_settime:
+      return set_timer(call, *timer, 2, (call.argument(1) & TIMER_ABSTIME) != 0);
+    case SYS_timer_getoverrun:
+      return Answer::give(timer->overruns);
+    case SYS_timer_gettime:
+      if (call.argument(1) == 0) return Answer::give(-EFAULT);
+      call.put(1, setting_of(call, *timer));
+      break;
+    default:
+      call.machine.timers.erase(call.machine.timers.begin() + (timer - call.machine.timers.data()));
+  }
+  return Answer::give(0);
+}
+
+// ---- Timers that are files.
+
+Answer on_timerfd_create(Call& call) {
+  if (!has_virtual_timers(call.integer(0)) || call.integer(0) == CLOCK_TAI ||
+      (call.integer(1) & ~(TFD_CLOEXEC | TFD_NONBLOCK)) != 0)
+    return Answer::give(-EINVAL);
+  const auto file =
+      std::make_shared<File>(File{File::Kind::timer, Descriptor(eventfd(0, call.integer(1) | EFD_CLOEXEC))});
+  const int descriptor = call.add_file(file, call.integer(1));
+  call.machine.timers.push_back({.file = file, .shows_date = shows_date(call.integer(0))});
+  return Answer::give(descriptor);
+}
+
+Answer on_timerfd(Call& call) {
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  if (!file || file->kind != File::Kind::timer) return Answer::go_on();
+  Timer& timer =
+      *std::ranges::find(call.machine.timers, file, [](const Timer& each) { return each.file.lock(); });
+  const bool only_reads = call.number() == SYS_timerfd_gettime;
+  if (call.argument(only_reads ? 1 : 2) == 0) return Answer::give(-EFAULT);
+  if (only_reads) {
+    call.put(1, setting_of(call, timer));
+    return Answer::give(0);
+  }
+  if ((call.integer(1) & ~(TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET)) != 0 ||
+      !is_valid_setting(call.get<itimerspec>(2)))
+    return Answer::give(-EINVAL);
+  const bool was_cancelled = take_expirations(*file);
+  const Answer answer = set_timer(call, timer, 2, (call.argument(1) & TFD_TIMER_ABSTIME) != 0);
+  timer.cancels = timer.is_set_to_date && (call.argument(1) & TFD_TIMER_CANCEL_ON_SET) != 0;
+  return was_cancelled && timer.cancels && timer.at != kForever ? Answer::give(-ECANCELED) : answer;
+}
+
+}  // namespace
+
+bool take_expirations(File& timer) {
+  pollfd expired = {timer.ours.number(), POLLIN, 0};
+  if (eventfd_t count = 0; poll(&expired, 1, 0) > 0) eventfd_read(expired.fd, &count);
+  return std::exchange(timer.is_cancelled, false);
+}
+
+void step_timers(Machine& machine, Nanos step) {
+  for (Timer& timer : machine.timers) {
+    if (timer.is_set_to_date && timer.at != kForever) timer.at -= step;
+    if (const std::shared_ptr<File> file = timer.file.lock(); file && timer.cancels) {
+      file->is_cancelled = true;
+      eventfd_write(file->ours.number(), 1);
+    }
+  }
+}
+
+void fire_timers(Machine& machine) {
+  std::erase_if(machine.timers,
+                [](const Timer& timer) { return timer.process == nullptr && timer.file.expired(); });
+  for (Timer& timer : machine.timers) {
+    if (timer.at > machine.now) continue;
+    const std::int64_t expirations = timer.every == 0 ? 1 : 1 + (machine.now - timer.at) / timer.every;
+    timer.at = timer.every == 0 ? kForever : later(timer.at + (expirations - 1) * timer.every, timer.every);
+    if (const std::shared_ptr<File> file = timer.file.lock())
+      eventfd_write(file->ours.number(), static_cast<eventfd_t>(expirations));
+    if (timer.signal == 0) continue;
+    send_timer_signal(timer, expirations);
+    machine.signalled();
+  }
+}
+
+Family timer_calls() {
+  const Condition of_real_time = {0, {ITIMER_REAL}};
+  return {{HEARSAY_CALL(alarm), on_alarm},
+          {HEARSAY_CALL(setitimer), on_setitimer, of_real_time},
+          {HEARSAY_CALL(getitimer), on_getitimer, of_real_time},
+          {HEARSAY_CALL(timer_create), on_timer_create},
+          {HEARSAY_CALL(timer_settime), on_posix_timer},
+          {HEARSAY_CALL(timer_gettime), on_posix_timer},
+          {HEARSAY_CALL(timer_getoverrun), on_posix_timer},
+          {HEARSAY_CALL(timer_delete), on_posix_timer},
+          {HEARSAY_CALL(timerfd_create), on_timerfd_create},
+          {HEARSAY_CALL(timerfd_settime), on_timerfd},
+          {HEARSAY_CALL(timerfd_gettime), on_timerfd}};
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,153 @@
+#include "host/tracer.hpp"
+
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+#include <utility>
+
+#include "host/go_runtime.hpp"
+#include "host/proc.hpp"
+
+namespace hearsay::host {
+namespace {
+
+constexpr useconds_t kPause = 200;
+
+/// A loop is sampled after each of its first instructions, and then after pauses. Some processors never take
+/// an interrupt in the few instructions of a loop that only calls a short function.
+constexpr int kSingleSteps = 400;
+constexpr int kSamples = kSingleSteps + 800;
+
+bool is_stopped(pid_t thread) {
+  siginfo_t news = {};
+  return waitid(P_PID, static_cast<id_t>(thread), &news, WSTOPPED | WNOHANG | WNOWAIT | __WALL) == 0 &&
+         news.si_pid != 0;
+}
+
+/// Whether a thread has not yet left the place where it got a signal: it is there, or in the handler. A deep
+/// stack lacks its outer frames.
+bool leads_to(const Backtrace& now, const Backtrace& at_signal) {
+  for (auto from = now.begin(); from != now.end(); ++from)
+    if (const auto [ours, theirs] = std::mismatch(from, now.end(), at_signal.begin(), at_signal.end());
+        ours == now.end() && (theirs == at_signal.end() || now.size() == kMostFrames))
+      return true;
+  return false;
+}
+
+/// Whether the signal that stopped a thread was sent to its whole process. The kernel then chose the thread.
+bool is_for_any_thread(pid_t thread) {
+  siginfo_t signal = {};
+  return ptrace(PTRACE_GETSIGINFO, thread, 0, &signal) == 0 &&
+         (signal.si_code == SI_USER || signal.si_code == SI_QUEUE);
+}
+
+}  // namespace
+
+Tracer::Tracer(const std::vector<pid_t>& threads, pid_t child)
+    : child_(child), threads_(threads.begin(), threads.end()), tracer_([this] { follow(); }) {
+  attached_.get_future().wait();
+}
+
+std::vector<Frame> Tracer::finish(pid_t spinning, std::function<void()> release) {
+  release_ = std::move(release);
+  spinning_ = spinning;
+  is_over_ = true;
+  if (tracer_.joinable()) tracer_.join();
+  return stack_;
+}
+
+/// A thread that sleeps deeply in the kernel does not stop when it is interrupted. So the wait has an end.
+void Tracer::follow() {
+  constexpr int kPausesForStop = 5'000;
+  constexpr long kEvents =
+      PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXIT;
+  std::erase_if(threads_, [](pid_t thread) { return ptrace(PTRACE_SEIZE, thread, 0, kEvents) != 0; });
+  attached_.set_value();
+  for (int pauses = 0; pauses < kPausesForStop; pauses += has_interrupted_ ? 1 : 0, usleep(kPause)) {
+    if (is_over_ && !std::exchange(has_interrupted_, true)) {
+      if (spinning_ == 0 || ptrace(PTRACE_INTERRUPT, spinning_.load(), 0, 0) != 0) return;
+      release_();
+    }
+    for (const pid_t thread : std::set(threads_))
+      if (serve(thread)) return;
+  }
+}
+
+/// Returns true when it has taken the stack of a fatal signal or of the loop.
+bool Tracer::serve(pid_t thread) {
+  siginfo_t news = {};
+  if (waitid(P_PID, static_cast<id_t>(thread), &news, WSTOPPED | WEXITED | WNOHANG | WNOWAIT | __WALL) != 0)
+    threads_.erase(thread);
+  if (news.si_pid == 0) return false;
+  if (news.si_code != CLD_TRAPPED && news.si_code != CLD_STOPPED) {
+    if (thread != child_) waitpid(thread, nullptr, __WALL);
+    threads_.erase(thread);
+    return false;
+  }
+  const int event = news.si_status >> 8;
+  const int signal = event == 0 ? news.si_status : 0;
+  if (unsigned long message = 0;
+      event != 0 && event != PTRACE_EVENT_STOP && ptrace(PTRACE_GETEVENTMSG, thread, 0, &message) == 0) {
+    if (event == PTRACE_EVENT_EXIT)
+      note_exit(thread, static_cast<int>(message));
+    else
+      threads_.insert(static_cast<pid_t>(message));
+  }
+  const bool is_looping = has_interrupted_ && thread == spinning_;
+  const bool may_be_fatal = signal > 0 && std::ranges::count(kFatalSignals, signal) > 0;
+  const bool is_done = is_looping ? note_loop(thread) : may_be_fatal && note_signal(thread, signal);
+  const auto resume = is_looping && samples_ < kSingleSteps ? PTRACE_SINGLESTEP : PTRACE_CONT;
+  ptrace(is_done ? PTRACE_DETACH : resume, thread, 0, is_looping && signal == SIGTRAP ? 0L : long{signal});
+  if (is_looping && !is_done) {
+    usleep(kPause);
+    if (!is_stopped(thread)) ptrace(PTRACE_INTERRUPT, thread, 0, 0);
+  }
+  return is_done;
+}
+
+/// Takes the stack of a loop. Its innermost frame is a matter of chance, so later samples show which frames
+/// the thread leaves. Only a sample that is further out than all before needs a backtrace. Returns whether
+/// there are enough of them.
+bool Tracer::note_loop(pid_t thread) {
+  if (const std::uint64_t top = stack_pointer_of(thread); samples_ == 0 || top > outermost_) {
+    outermost_ = top;
+    const std::vector<Frame> frames = frames_of(thread, backtrace_of(thread));
+    if (samples_ == 0) stack_ = frames;
+    const auto is_same = [](const Frame& one, const Frame& other) {
+      return one.function == other.function && (!one.function.empty() || one.offset == other.offset);
+    };
+    auto frame = std::mismatch(stack_.rbegin(), stack_.rend(), frames.rbegin(), frames.rend(), is_same).first;
+    for (; frame != stack_.rend() && !frames.empty(); ++frame) frame->is_left = true;
+  }
+  return ++samples_ == kSamples;
+}
+
+/// Returns whether the signal ends the process, and then takes the stack. If a handler has raised the signal,
+/// the stack is that of the fault which the handler got.
+bool Tracer::note_signal(pid_t thread, int signal) {
+  const Status status = status_of(thread);
+  Backtrace backtrace = backtrace_of(thread);
+  if ((status.handled & signal_bit(signal)) != 0) {
+    handled_[status.process] = {thread, signal, std::move(backtrace)};
+    return false;
+  }
+  const Handled& last = handled_[status.process];
+  const bool is_from_handler = thread == last.thread ? leads_to(backtrace, last.backtrace)
+                                                     : signal == last.signal && is_for_any_thread(thread);
+  stack_ = frames_of(thread, is_from_handler ? last.backtrace : backtrace);
+  return true;
+}
+
+/// Takes the stack of a fault if its handler exits. Go leaves the handler first, and then panics.
+void Tracer::note_exit(pid_t thread, int status) {
+  const auto found = handled_.find(status_of(thread).process);
+  if (found == handled_.end() || found->second.thread != thread) return;
+  const Backtrace& fault = found->second.backtrace;
+  if (is_panic_of_go(thread, status) || leads_to(backtrace_of(thread), fault))
+    stack_ = frames_of(thread, fault);
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,204 @@
+// What the supervisor does if a node does not come to rest.
+
+#include <fmt/format.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <iterator>
+#include <string_view>
+#include <tuple>
+#include <utility>
+
+#include "base/free_memory.hpp"
+#include "host/arch/system_calls.hpp"
+#include "host/errors.hpp"
+#include "host/go_runtime.hpp"
+#include "host/net/stack.hpp"
+#include "host/supervisor.hpp"
+
+namespace hearsay::host {
+namespace {
+
+/// Each limit is a number of silences. After it we assume: the sleeping thread waits for one that has no turn
+/// yet; it waits in a call that we do not trap; a started thread has ended unseen; no call will ever come.
+constexpr int kForAnother = 3;
+constexpr int kForUnknown = 200;
+constexpr int kForNobody = 100;
+constexpr int kForNothing = 6000;
+
+/// After this much computing we assume that the thread waits for another one in a loop.
+constexpr Nanos kSpins = kNanosInSecond / 2;
+
+/// A node that makes so many calls in one instant, or writes so many bytes of output, is in a loop. These
+/// limits count work, so they are the same on each machine. They grow with a `hangs_after` above kUsualHang.
+constexpr double kMostCalls = 1'000'000;
+constexpr double kMostOutput = std::uint64_t{2} << 30;
+constexpr Nanos kUsualHang = 20 * kNanosInSecond;
+
+constexpr std::uint64_t kManyCalls = 10'000;
+
+constexpr std::size_t kFullPipe = 32'768;  // bytes; from here on, a writer may wait for room
+
+/// The bytes of memory that one node may use: half of what this machine, its container or `ulimit -m` gives.
+double most_memory_of_node() {
+  const auto machine = static_cast<double>(sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE));
+  return std::min({machine, memory_of_container(), memory_by_ulimit().value_or(machine)}) / 2;
+}
+
+std::string where_asleep(const Thread& thread) {
+  constexpr std::pair<int, std::string_view> kNames[] = {
+      {SYS_fcntl, "fcntl"}, {SYS_flock, "flock"},     {SYS_futex, "futex"}, {SYS_msgrcv, "msgrcv"},
+      {SYS_semop, "semop"}, {SYS_sendmsg, "sendmsg"}, {SYS_write, "write"}, {SYS_openat, "openat"}};
+  const Status status = status_of(thread.id);
+  if (status.state == 'T')
+    return fmt::format(
+        R"(a signal such as SIGSTOP has stopped its thread "{}". To stop a node, use the fault "pause")",
+        status.name);
+  const long number =
+      std::strtol(read_small_file(fmt::format("/proc/{}/syscall", thread.id)).c_str(), nullptr, 10);
+  const auto known = std::ranges::find(kNames, number, &std::pair<int, std::string_view>::first);
+  return fmt::format("its thread \"{}\" waits in the system call {}", status.name,
+                     known == std::end(kNames) ? std::to_string(number) : std::string(known->second));
+}
+
+}  // namespace
+
+void Supervisor::mind_caller() const {
+  if (is_abandoned_ && is_abandoned_()) throw Abandoned();
+}
+
+Nanos Supervisor::computed() const {
+  Nanos sum = 0;
+  for (const auto& process : machine_.processes) sum += process->computed();
+  return sum;
+}
+
+void Supervisor::mind_memory() const {
+  double sum = 0;
+  for (const auto& process : machine_.processes) sum += memory_of_its_own(process->id());
+  if (sum > most_memory_of_node())
+    throw OutOfMemory(
+        fmt::format("uses more than {:.0f} MiB of memory, which is half of what Hearsay has here",
+                    most_memory_of_node() / (1 << 20)));
+}
+
+/// A loop that computes much in each turn would need hours for kMostCalls. So the processor time of the whole
+/// instant has a limit, too. It is well above `hangs_after`, since a correct program may work in steps.
+void Supervisor::mind_work() {
+  const double scale = std::max(1.0, static_cast<double>(machine_.hangs_after) / kUsualHang);
+  const Nanos now = computed();
+  if (!instant_.computed) instant_.computed = now;
+  if (static_cast<double>(instant_.calls) >= scale * kMostCalls ||
+      static_cast<double>(machine_.standard.written() - instant_.first_byte) > scale * kMostOutput ||
+      now - *instant_.computed - kUsualHang > machine_.hangs_after)
+    throw NeverPauses();
+}
+
+/// Call this at each call. After many calls, the node may compute only for `hangs_after` more.
+void Supervisor::mind_loops() {
+  constexpr std::uint64_t kSome = 100;
+  constexpr std::uint64_t kForMemory = 256;
+  if (machine_.network != nullptr && machine_.network->is_flooded()) throw Floods();
+  if (machine_.calls % kForMemory == 0) mind_memory();
+  const std::uint64_t calls = ++instant_.calls;
+  if (calls % kSome != 0) return;
+  mind_caller();
+  mind_work();
+  if (calls % kManyCalls != 0) return;
+  if (calls == kManyCalls) instant_.computed_in_calls = computed();
+  if (computed() - instant_.computed_in_calls > machine_.hangs_after) throw NeverPauses();
+}
+
+/// Call this when the node rests. A thread has to wait a moment once it has read the clock often. A runtime
+/// such as Node.js reads it now and then, so a loop there lets time crawl, and its run would take days. If
+/// much work came before such a wait, the instant therefore goes on after it.
+void Supervisor::end_instant() {
+  Nanos polls_until = 0;
+  for (const auto& thread : machine_.threads)
+    if (thread->state == Thread::State::waiting && thread->polls > 0)
+      polls_until = std::max(polls_until, thread->wait.until);
+  if (polls_until > 0 && instant_.computed) {
+    const Nanos before = instant_.computed_at_rest.value_or(*instant_.computed);
+    const Nanos now = instant_.computed_at_rest.emplace(computed());
+    if (machine_.calls - first_call_ >= kManyCalls || now - before > kNanosInSecond)
+      instant_.crawls_until = polls_until;
+  }
+  if (machine_.now < instant_.crawls_until) return;
+  instant_ = {.first_byte = machine_.standard.written()};
+  for (const auto& thread : machine_.threads) thread->calls = 0;
+}
+
+/// A thread cannot stop while it waits for its child of vfork.
+const Thread* Supervisor::looping_thread() const {
+  const auto rank = [](const auto& thread) {
+    const bool computes = thread->state == Thread::State::running && status_of(thread->id).state == 'R';
+    return std::tuple(computes, thread->state != Thread::State::vforked, thread->calls);
+  };
+  const auto first = std::ranges::max_element(machine_.threads, {}, rank);
+  return first == machine_.threads.end() ? nullptr : first->get();
+}
+
+void Supervisor::release(const Thread& thread) const {
+  seccomp_notif_resp response = {.id = thread.call.id, .val = 0, .error = -EINTR, .flags = 0};
+  ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response);
+}
+
+/// The thread that spins may wait for one that sleeps briefly, as when Erlang starts. A server cannot fall
+/// back on real time. So its clock goes a little ahead, until the next thread wakes. Returns whether it did.
+/// Go gives each goroutine that spins 10 ms, so it needs longer steps.
+bool Supervisor::lets_time_pass() {
+  constexpr Nanos kMostSteps = 100;
+  if (machine_.network == nullptr) return false;
+  const Nanos step = (wake_all_sysmons(machine_) ? 10 : 1) * kNanosInMillisecond;
+  Nanos next = kForever;
+  for (const auto& thread : machine_.threads)
+    if (thread->state == Thread::State::waiting) next = std::min(next, thread->wait.until);
+  if (next - machine_.began > kMostSteps * step) return false;
+  machine_.now = std::max(machine_.now, next) + step;
+  return true;
+}
+
+/// No trapped call came for a while. The running thread computes, or waits for room to write, or has ended.
+/// Or it waits in a call that is not trapped, or a signal has stopped it.
+void Supervisor::bear_silence() {
+  mind_caller();
+  mind_memory();
+  const std::uint64_t written = machine_.standard.written();
+  machine_.standard.drain();
+  mind_work();
+  if (machine_.standard.written() >= written + kFullPipe) return machine_.standard.widen();
+  const auto is_traced = [](const auto& thread) { return status_of(thread->id).is_traced; };
+  if (machine_.has_debugger && (serve_debugger(0) || std::ranges::any_of(machine_.threads, is_traced)))
+    return;
+  if (++silence_.in_a_row == 1) silence_.computed = computed();
+  const Nanos computing = computed() - silence_.computed;
+  const Thread* asleep = nullptr;
+  const Thread* awake = nullptr;
+  for (const auto& thread : machine_.threads) {
+    if (thread->state != Thread::State::running) continue;
+    const Status status = status_of(thread->id);
+    if (status.has_ended()) note_end(*thread->process);
+    if (status.has_ended()) return forget(*thread);
+    (status.state == 'S' || status.state == 'T' ? asleep : awake) = thread.get();
+  }
+  if (poll(watched_.data(), 1, 0) > 0) return;  // it fell asleep in a call that has just been trapped
+  const bool is_stuck = asleep != nullptr && awake == nullptr;
+  if (is_stuck && ++silence_.asleep > kForUnknown) throw NotVirtual(where_asleep(*asleep));
+  if (is_stuck ? silence_.in_a_row >= kForAnother
+               : awake != nullptr && (computing > kSpins || awake == spinner_)) {
+    spinner_ = is_stuck ? asleep : awake;
+    ++happenings_;
+    if (give_turn() || (!is_stuck && lets_time_pass() && give_turn())) {
+      silence_.in_a_row = silence_.asleep = 0;
+      return;
+    }
+  }
+  if (asleep == nullptr && awake == nullptr && silence_.in_a_row > kForNobody) birth_.reset();
+  if (computing > machine_.hangs_after) throw NeverPauses();
+  if (awake == nullptr && silence_.in_a_row > kForNothing) throw NotVirtual("it neither waits nor computes");
+}
+
+}  // namespace hearsay::host

@@ -1,0 +1,139 @@
+#pragma once
+
+// The live world. Each node is an HTTP server on 127.0.0.1, and one client sends all messages. All of them
+// run on one event loop in one thread.
+//
+//   protocol -> faults -> encode -> libcurl == request ==> libevent -> decode -> protocol -> ledger
+//   protocol <------------ decode <- libcurl <= response == libevent <- encode <- faults
+//
+// cluster.cpp has the loop and the clock. cluster_messages.cpp follows a message along these arrows.
+
+#include <chrono>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "gossip/engine/engine.hpp"
+#include "http_nodes/clock.hpp"
+#include "http_nodes/control.hpp"
+#include "http_nodes/decoder.hpp"
+#include "http_nodes/gossip_client.hpp"
+#include "http_nodes/http.hpp"
+#include "http_nodes/loop.hpp"
+#include "http_nodes/node_server.hpp"
+#include "metrics/lag_meter.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::http_nodes {
+
+enum class ClockMode {
+  waiting,  ///< For a run that has a verdict. The machine's lag is left out, and its failures end the run.
+  wall,     ///< For a cluster that people use. It goes on, whatever the machine does.
+};
+
+class Cluster final : private NodeHandler {
+ public:
+  /// Starts all nodes. Time 0 is when the constructor returns. Throws CannotRun if this machine lacks free
+  /// ports or file descriptors. `scenario` and `observer` must outlive the cluster.
+  Cluster(const scenario::Scenario& scenario, engine::Observer& observer,
+          ClockMode mode = ClockMode::waiting);
+
+  /// Starts the HTTP control interface, and returns its port. Call it at most once, before `run`. Throws
+  /// CannotRun as a Listener does.
+  std::uint16_t open_to_control(const ControlOptions& options);
+
+  /// Runs to the end, or until the observer interrupts. Call it only once. With a waiting clock, it throws
+  /// CannotRun if a transfer fails without a fault, or never ends.
+  metrics::Outcome run();
+
+  std::vector<std::uint16_t> ports() const;
+
+  /// The name of the fault that has this number in events.
+  std::string fault(Fate fate) const { return engine_.evidence().at(fate - std::size_t{1}).name; }
+
+  /// After `run`: the last state of the latencies that the control interface shows.
+  const metrics::CommitLatencies& latencies() const { return latencies_; }
+
+  /// How many connections the client opened so far.
+  std::uint64_t connections() const { return client_.connections(); }
+
+ private:
+  struct Node {
+    std::unique_ptr<NodeServer> server;
+    std::optional<engine::Event> answer = {};  // It travels in the response that the node is sending.
+    bool has_dropped_response = false;
+    Tick restarted_at = kEver;
+    Tick held_until = 0;  // A fault has held the node up, so its lag counts only from here.
+  };
+
+  // cluster.cpp
+  std::vector<Node> start_nodes();
+  void run_until_done();
+  void apply_due_events();
+  bool must_wait(std::span<const engine::Event> events) const;
+  void apply_events(Tick at, std::span<engine::Event> events);
+  void apply_node_changes();
+  void stop_node(NodeId node);
+  void sleep();
+  void report_progress();
+  void check_machine();
+  void check_descriptor_limit() const;
+  void check_accounts();
+  Tick wall_time() const;
+  Tick last_instant() const;
+  Tick next_event() const;
+  Tick next_timer() const;
+  Tick now();
+  Tick event_time();
+  void add_lag(NodeId node, Tick due);
+
+  // cluster_messages.cpp
+  void send_request(const engine::Event& message);
+  bool defer(NodeId node, evhttp_request* request) override;
+  void serve_deferred_requests();
+  bool is_from_peer(NodeId node, std::string_view ticket) const override {
+    return client_.awaits(node, ticket);
+  }
+  GossipResponse on_gossip(NodeId node, const std::optional<wire::Body>& body,
+                           std::string_view ticket) override;
+  GossipResponse on_peer_gossip(NodeId node, const std::optional<wire::Body>& body);
+  GossipResponse on_external_gossip(NodeId node, const wire::Body& body);
+  GossipResponse response_to(const wire::Body& request) const;
+  bool read_responses();
+  void on_response(const TransferResult& response, Tick at);
+  void check_transfer(const TransferResult& response) const;
+  void on_other_request() override { engine_.count_external_request(); }
+  std::vector<Version> versions(NodeId node) override;
+  std::map<std::string, std::string> state(NodeId node) override;
+  std::optional<std::string> value(NodeId node, const std::string& key) override;
+  std::optional<Version> write(NodeId node, Entry entry) override;
+
+  const scenario::Scenario& scenario_;
+  engine::Observer& observer_;
+  const bool clock_waits_;
+  Loop loop_;
+  std::vector<Node> nodes_;
+  Client client_;
+  engine::Engine engine_;
+  Decoder decoder_{engine_};
+  engine::Inbox<evhttp_request*> deferred_{engine_.nodes()};
+  std::span<engine::Event> taken_;  // These events of the next instant wait for earlier requests.
+  ScenarioClock clock_;
+  metrics::LagMeter lag_;
+  metrics::CommitLatencies latencies_;
+  bool skips_idle_time_ = false;
+  bool interrupted_ = false;
+  Tick next_report_ = 0;  // wall time
+  std::uint64_t delivered_at_report_ = 0;
+  std::deque<Tick> report_times_;  // the scenario times of the last reports
+  std::uint64_t turned_away_before_ = connections_turned_away();
+  std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
+  std::unique_ptr<Control> control_;  // null: there is no control interface
+};
+
+/// Runs a scenario in this world: Cluster from start to end.
+metrics::Outcome run(const scenario::Scenario& scenario, engine::Observer& observer);
+
+}  // namespace hearsay::http_nodes

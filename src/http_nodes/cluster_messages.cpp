@@ -1,0 +1,160 @@
+// The way of a message over HTTP, from top to bottom, and the other routes of a node.
+
+#include <event2/http.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "http_nodes/cluster.hpp"
+
+namespace hearsay::http_nodes {
+
+// ---- 1. The client sends a request when the faults and the latency of its link say that it arrives.
+
+/// The accounts already have a message that is cut as dropped.
+void Cluster::send_request(const engine::Event& message) {
+  std::string body = engine_.body(engine_.payloads().read(message.what));
+  nodes_[message.node].server->expect_body(body.size());
+  client_.send({.message = message, .body = std::move(body)});
+  if (message.cut) engine_.forget(message);
+}
+
+// ---- 2. At a paused or slow node, the request waits in line. The clock does not wait for it.
+
+/// A peer's request waits from when it was due. Else the transfer times of a long line would add up.
+bool Cluster::defer(NodeId node, evhttp_request* request) {
+  if (engine_.nodes().attends(node)) return false;
+  Tick since = event_time();
+  if (is_from_peer(node, header_of(request, kTicketHeader))) {
+    if (clock_waits_) since = std::min(since, client_.oldest_due(node));
+    client_.suspend(node);
+  }
+  deferred_.put(node, since, request);
+  return true;
+}
+
+void Cluster::serve_deferred_requests() {
+  if (deferred_.empty()) return;
+  deferred_.serve(event_time(), [this](NodeId node, Tick due, evhttp_request* request) {
+    nodes_[node].held_until = due;
+    if (is_from_peer(node, header_of(request, kTicketHeader))) client_.resume(node, due);
+    nodes_[node].server->respond(request);
+  });
+}
+
+// ---- 3. The node decodes the body, acts on it, and responds.
+
+GossipResponse Cluster::on_gossip(NodeId node, const std::optional<wire::Body>& body,
+                                  std::string_view ticket) {
+  if (is_from_peer(node, ticket)) return on_peer_gossip(node, body);
+  if (!Transfer::is_own_ticket(ticket)) engine_.count_external_request();
+  if (!body) return {GossipResponse::Kind::invalid};
+  if (!ticket.empty()) return {GossipResponse::Kind::stale_ticket};
+  return on_external_gossip(node, *body);
+}
+
+GossipResponse Cluster::on_peer_gossip(NodeId node, const std::optional<wire::Body>& body) {
+  const engine::Event& message = client_.deliver(node);
+  const Tick at = event_time();
+  add_lag(node, message.at);
+  std::optional<protocol::Payload> payload = body ? decoder_.decode(*body, Sender::peer, at) : std::nullopt;
+  const bool is_accepted = payload.has_value();
+  const Duration transfer_time =
+      clock_waits_ ? std::clamp<Duration>(at - client_.oldest_due(node), 0, kSlack) : 0;
+  engine_.receive_request(at, message, std::move(payload), transfer_time);
+  nodes_[node].answer = engine_.reply().answer;
+  nodes_[node].has_dropped_response = !engine_.reply().heard;
+  if (!engine_.reply().heard) return {GossipResponse::Kind::dropped};
+  if (!is_accepted) return {body ? GossipResponse::Kind::full : GossipResponse::Kind::invalid};
+  return response_to(*body);
+}
+
+GossipResponse Cluster::on_external_gossip(NodeId node, const wire::Body& body) {
+  const Tick at = event_time();
+  const std::optional<protocol::Payload> payload = decoder_.decode(body, Sender::external, at);
+  if (!payload) return {GossipResponse::Kind::full};
+  engine_.receive_external(at, node, *payload);
+  return response_to(body);
+}
+
+GossipResponse Cluster::response_to(const wire::Body& request) const {
+  const engine::Engine::Reply& reply = engine_.reply();
+  if (request.only && reply.payload.tells.empty() && reply.payload.wants.empty())
+    return {reply.known ? GossipResponse::Kind::known : GossipResponse::Kind::learned};
+  GossipResponse response = {GossipResponse::Kind::json, engine_.body(reply.payload)};
+  if (reply.answer && reply.answer->garbled) wire::corrupt(response.body);
+  return response;
+}
+
+// ---- 4. The sender decodes the response. It acts on it when the faults say that it arrives.
+
+/// Returns whether any transfer has ended. The time is read first, while those still hold the clock.
+bool Cluster::read_responses() {
+  const Tick at = event_time();
+  bool has_any = false;
+  while (const std::optional<TransferResult> response = client_.next_response()) {
+    if (!response->request.cut) on_response(*response, at);
+    has_any = true;
+  }
+  return has_any;
+}
+
+void Cluster::on_response(const TransferResult& response, Tick at) {
+  check_transfer(response);
+  if (!response.was_delivered) {
+    engine::Event failed = response.request;
+    failed.cut = failed.attended = true;
+    add_lag(failed.node, failed.at);
+    return apply_events(at, {&failed, 1});
+  }
+  std::optional<engine::Event> answer = std::exchange(nodes_[response.request.node].answer, std::nullopt);
+  if (!answer) return;
+  answer->cut = response.status == 0;
+  const std::optional<wire::Body> body =
+      response.status == HTTP_OK ? wire::read_response(response.body) : std::nullopt;
+  engine_.receive_response(at, response.request, *answer,
+                           body ? decoder_.decode(*body, Sender::peer, at) : std::nullopt);
+}
+
+/// Ends the run if a transfer has failed without a fault. Else the result would blame the faults for it.
+void Cluster::check_transfer(const TransferResult& response) const {
+  const NodeId id = response.request.node;
+  const Node& node = nodes_[id];
+  const bool is_as_planned = response.was_delivered && (response.status != 0 || node.has_dropped_response);
+  const bool was_down = !engine_.nodes().is_up(id) || response.request.at - kSlack <= node.restarted_at;
+  if (!clock_waits_ || is_as_planned || was_down) return;
+  check_descriptor_limit();
+  throw CannotRun(
+      fmt::format("a request to node {} on port {} failed without a fault: {}. Check the limit on open files "
+                  "and the firewall, or use --world sim",
+                  id, node.server->port(),
+                  response.status == 0 ? response.error : fmt::format("status {}", response.status)));
+}
+
+// ---- The other routes, for external clients.
+
+std::vector<Version> Cluster::versions(NodeId node) {
+  const metrics::Ledger& ledger = engine_.ledger();
+  std::vector<Version> held;
+  for (Slot slot = 0; slot < ledger.opened(); ++slot)
+    if (ledger.holds(slot, node)) held.push_back(ledger.version(slot));
+  std::ranges::sort(held);
+  held.erase(std::ranges::unique(held).begin(), held.end());  // An altered version has the number of another.
+  return held;
+}
+
+std::map<std::string, std::string> Cluster::state(NodeId node) {
+  return engine_.ledger().state().values(node, engine_.ledger().holding());
+}
+
+std::optional<std::string> Cluster::value(NodeId node, const std::string& key) {
+  return engine_.ledger().state().value(key, node, engine_.ledger().holding());
+}
+
+std::optional<Version> Cluster::write(NodeId node, Entry entry) {
+  return engine_.write_outside(event_time(), node, std::move(entry));
+}
+
+}  // namespace hearsay::http_nodes

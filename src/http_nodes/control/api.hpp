@@ -1,0 +1,76 @@
+#pragma once
+
+// The control interface of a running cluster: what can be asked and changed over HTTP.
+//
+//   GET    /status                 the cluster now
+//   GET    /metrics                the same for Prometheus (OpenMetrics)
+//   GET    /scenario               a scenario that repeats what was done so far
+//   GET    /kinds                  the kinds of faults, with their parameters
+//   GET    /faults                 the faults, as written, with their evidence so far
+//   POST   /faults                 adds a fault; without `at` it opens now
+//   PATCH  /faults/NAME            changes the keys that are given
+//   DELETE /faults/NAME            ends it and undoes what it did to nodes
+//   POST   /faults:replace         replaces all faults at once, by {"faults": […]}
+//   POST   /nodes/ID/kill          {"state": "wipe" | "keep"}; or restart, pause, resume
+//   POST   /publish                the initiator's next version, now
+//
+// A fault is written with the keys of a scenario's [[fault]], and passes the same checks. Times count from
+// the start of the run. A request takes effect as a whole or not at all. HEAD is answered like GET.
+
+#include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "http_nodes/control/controlled.hpp"
+#include "http_nodes/control/guard.hpp"
+#include "http_nodes/control/history.hpp"
+#include "http_nodes/control/request.hpp"
+#include "scenario/reader.hpp"
+#include "scenario/scenario.hpp"
+#include "scenario/tree.hpp"
+
+namespace hearsay::control {
+
+/// The most bytes that the body of a request may have.
+inline constexpr std::size_t kMostBody = 1 << 20;
+
+class Api {
+ public:
+  /// `scenario` is what the cluster runs. `known` is what new faults may name. `cluster` must outlive this.
+  Api(const scenario::Scenario& scenario, const scenario::Known& known, std::string token,
+      Controlled& cluster);
+
+  Response answer(const Request& request);
+
+  /// Returns the refusal if the request has a wrong host, origin or token; else nothing.
+  std::optional<Response> refusal(const Request& request) const { return refusal_of(request, token_); }
+
+ private:
+  Response route(const Request& request);
+  Response status();
+  Response kinds() const;
+  Response metrics();
+  Response as_scenario();
+  Response faults();
+  Response add_fault(std::string_view body);
+  Response change_fault(std::string_view name, std::string_view body);
+  Response remove_fault(std::string_view name);
+  Response replace_faults(std::string_view body);
+  Response act_on_node(std::string_view id, std::string_view verb, std::string_view body);
+  Response publish(std::string_view body);
+
+  void put_in_force(scenario::Array rules, Tick now);
+  std::size_t find(std::string_view name) const;
+  void refuse_taken_name(const scenario::Table& rule, std::size_t own) const;
+
+  scenario::Scenario scenario_;
+  scenario::Known known_;
+  std::string token_;
+  Controlled& cluster_;
+  scenario::Array rules_;  // as written
+  History history_;
+};
+
+}  // namespace hearsay::control

@@ -1,0 +1,57 @@
+#pragma once
+
+// What the control interface can ask of a running cluster.
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "base/time.hpp"
+#include "metrics/commit_latencies.hpp"
+#include "metrics/outcome.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::control {
+
+/// The current state of a cluster.
+struct Status {
+  Tick now = 0;
+  NodeId nodes = 0;
+  std::vector<NodeId> down;    ///< ascending
+  std::vector<NodeId> paused;  ///< ascending
+  std::uint64_t published = 0;
+  std::uint64_t in_time = 0;  ///< versions published on schedule, not by clients or POST /publish
+  std::uint64_t committed = 0;
+  metrics::Messages messages;  ///< so far
+};
+
+/// Call this only on the cluster's thread. Each change affects all versions of the run.
+class Controlled {
+ public:
+  virtual ~Controlled() = default;
+
+  virtual Status status() = 0;
+
+  /// The latencies of all versions so far.
+  virtual const metrics::CommitLatencies& latencies() = 0;
+
+  /// What each fault has hit so far, in the order of the rules.
+  virtual std::vector<metrics::Evidence> evidence() = 0;
+
+  /// Replaces all faults at once. A fault that did not change goes on. What a removed fault did to nodes is
+  /// undone. A new fault skips what it would have done to nodes before `since`.
+  virtual void replace_faults(const std::vector<scenario::Fault>& faults, Tick since) = 0;
+
+  /// These four return false if they change nothing. `resume` does not end the pause of a fault.
+  virtual bool kill(NodeId node, bool wipe) = 0;
+  virtual bool restart(NodeId node) = 0;
+  virtual bool pause(NodeId node) = 0;
+  virtual bool resume(NodeId node) = 0;
+
+  /// The initiator publishes its next version now. Returns nothing if the cluster has no room for more
+  /// versions.
+  virtual std::optional<Version> publish() = 0;
+};
+
+}  // namespace hearsay::control

@@ -1,0 +1,142 @@
+#include "http_nodes/control/history.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "base/units.hpp"
+#include "faults/window.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::control {
+namespace {
+
+using scenario::Array;
+using scenario::Node;
+using scenario::Table;
+using scenario::Text;
+
+void put(Table& table, std::string key, decltype(Node::value) value) {
+  table.put({std::move(key), {}, {{}, std::move(value)}});
+}
+
+void put_span(Table& table, std::string key, Duration span) {
+  put(table, std::move(key), Text{format_duration(span), {}});
+}
+
+/// The duration under `key` in the rule, or `otherwise` if it has none.
+Duration span_of(const Table& rule, std::string_view key, Duration otherwise) {
+  const Text* text = rule.find_text(key);
+  return text != nullptr ? parse_duration(text->text).value_or(otherwise) : otherwise;
+}
+
+bool kills(const Table& rule) {
+  const Text* kind = rule.find_text("kind");
+  return kind != nullptr && kind->text == "kill";
+}
+
+/// Makes a fault last as long as `span`, and a kill at most that long: then its nodes restart.
+void end_after(Table& rule, Duration span) {
+  if (!kills(rule)) {
+    rule.erase("until");
+    return put_span(rule, "for", span);
+  }
+  put_span(rule, "restart_after", std::min(span, span_of(rule, "restart_after", kNever)));
+}
+
+struct Opening {
+  Tick begin;
+  Tick end;
+  bool repeats;  // it stands for all later openings, too
+};
+
+/// The openings of a window between two instants, but not more than a scenario can have. A fault that lasts
+/// may be open already at `from`.
+std::vector<Opening> openings(const scenario::Window& times, bool lasts, Tick from, Tick until) {
+  std::vector<Opening> all;
+  if (until <= from) return all;
+  const faults::Window window(times);
+  const std::uint64_t next = window.first_from(from);
+  for (std::uint64_t k = lasts ? window.opening(from).value_or(next) : next;
+       window.begin(k) < until && all.size() <= scenario::kMostFaults; ++k) {
+    const Tick begin = window.begin(k);
+    const Tick end = times.length == kNever ? kNever : begin + times.length;
+    const bool repeats = times.every > 0 && until == kNever && begin >= from;
+    all.push_back({std::max(begin, from), std::min(end, until), repeats});
+    if (repeats) break;
+  }
+  return all;
+}
+
+/// Makes the rule's name unique: "split", "split 2", …
+void rename(Table& rule, std::set<std::string>& names) {
+  const std::string name = rule.find_text("name")->text;
+  std::string free = name;
+  for (int i = 2; !names.insert(free).second; ++i) free = fmt::format("{} {}", name, i);
+  put(rule, "name", Text{free, {}});
+}
+
+}  // namespace
+
+void History::replace_faults(const Array& rules, const std::vector<scenario::Fault>& faults, Tick now) {
+  std::set<std::string> in_force;
+  for (const Node& rule : rules) in_force.insert(scenario::to_toml(*rule.as<Table>()));
+  for (Done& done : done_)
+    if (done.until == kNever && done.written.find('=') != std::string::npos &&
+        in_force.erase(done.written) == 0)
+      done.until = now;
+  for (std::size_t i = 0; i < rules.size(); ++i)
+    if (std::string written = scenario::to_toml(*rules[i].as<Table>()); in_force.erase(written) > 0)
+      done_.push_back({*rules[i].as<Table>(), std::move(written), faults.at(i).window, now});
+}
+
+void History::act_on_node(NodeId node, std::string_view verb, bool wipes, Tick now) {
+  if (verb == "restart") return end(fmt::format("kill {}", node), now);
+  if (verb == "resume") return end(fmt::format("pause {}", node), now);
+  Table rule;
+  put(rule, "name", Text{fmt::format("{} node {}", verb, node), {}});
+  put(rule, "kind", Text{std::string(verb), {}});
+  put(rule, "nodes", std::int64_t{node});
+  if (verb == "kill" && !wipes) put(rule, "state", Text{"keep", {}});
+  done_.push_back({std::move(rule), fmt::format("{} {}", verb, node), {.at = now}, now});
+}
+
+/// Ends the last action on the node.
+void History::end(const std::string& written, Tick now) {
+  const auto last = std::find_if(done_.rbegin(), done_.rend(), [&](const Done& done) {
+    return done.until == kNever && done.written == written;
+  });
+  if (last != done_.rend()) last->until = now;
+}
+
+std::optional<std::string> History::to_toml(std::uint64_t versions) const {
+  Table tree = *scenario_;
+  std::set<std::string> names;
+  Array rules;
+  for (const Done& done : done_)
+    for (const auto& [begin, end, repeats] :
+         openings(done.window, !kills(done.rule), done.from, done.until)) {
+      Table rule = done.rule;
+      rename(rule, names);
+      if (begin > 0) put_span(rule, "at", begin);
+      if (!repeats) rule.erase("every");
+      if (end != kNever) end_after(rule, end - begin);
+      rules.push_back({{}, std::move(rule)});
+    }
+  if (rules.size() > scenario::kMostFaults) return {};
+  tree.erase("expect");  // `up` judges nothing, and the phase of an expectation may be gone
+  if (rules.empty())
+    tree.erase("fault");
+  else
+    put(tree, "fault", std::move(rules));
+  Table publish;
+  put(publish, "versions", static_cast<std::int64_t>(std::max<std::uint64_t>(versions, 1)));
+  Table more;
+  put(more, "publish", std::move(publish));
+  merge(tree, std::move(more));
+  return scenario::to_toml(tree);
+}
+
+}  // namespace hearsay::control

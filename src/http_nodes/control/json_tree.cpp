@@ -1,0 +1,147 @@
+#include "http_nodes/control/json_tree.hpp"
+
+#include <fmt/format.h>
+
+#include <limits>
+#include <nlohmann/json.hpp>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/errors.hpp"
+#include "http_nodes/control/replies.hpp"
+
+namespace hearsay::control {
+namespace {
+
+using Json = nlohmann::ordered_json;
+using scenario::Array;
+using scenario::Member;
+using scenario::Node;
+using scenario::Table;
+using scenario::Text;
+
+constexpr int kMostDepth = 16;
+constexpr int kMostKeys = 5'000;  // the largest allowed number of faults has fewer
+
+/// Refuses the whole body.
+[[noreturn]] void refuse_body(std::string what) { refuse("body", std::move(what), "one JSON object"); }
+
+std::string below(const std::string& place, std::string_view key) {
+  std::string pointer = place + "/";
+  for (const char letter : key) {
+    if (letter == '~')
+      pointer += "~0";
+    else if (letter == '/')
+      pointer += "~1";
+    else
+      pointer += letter;
+  }
+  return pointer;
+}
+
+/// Checks during parsing what the parsed value no longer shows, such as a key that comes twice.
+class Strict {
+ public:
+  bool operator()(int depth, Json::parse_event_t event, const Json& parsed) {
+    using Event = Json::parse_event_t;
+    if (depth > kMostDepth) refuse_body(fmt::format("nested deeper than {}", kMostDepth));
+    if (event == Event::object_start) keys_.emplace_back();
+    if (event == Event::object_end) keys_.pop_back();
+    if (event == Event::key && ++count_ > kMostKeys) refuse_body(fmt::format("has over {} keys", kMostKeys));
+    if (event == Event::key && !keys_.back().insert(parsed.get<std::string>()).second)
+      refuse_body(fmt::format("key {} is written twice in one object", parsed.dump()));
+    return true;
+  }
+
+ private:
+  std::vector<std::set<std::string>> keys_;  // of the objects that are open
+  int count_ = 0;                            // of all keys so far
+};
+
+Json parse(std::string_view text) {
+  try {
+    return Json::parse(text, Strict());
+  } catch (const Json::parse_error& error) {
+    refuse_body(fmt::format("not valid JSON at byte {}", error.byte));
+  } catch (const Json::out_of_range&) {
+    refuse("body", "holds a number that is too large", "numbers up to 1e308");
+  }
+}
+
+Node to_node(const Json& value, const std::string& place);
+
+Table to_table(const Json& object, const std::string& place) {
+  Table table;
+  for (const auto& [key, value] : object.items()) {
+    const std::string where = below(place, key);
+    table.put({key, Location{where}, to_node(value, where)});
+  }
+  return table;
+}
+
+Array to_array(const Json& array, const std::string& place) {
+  Array nodes;
+  for (const Json& value : array) nodes.push_back(to_node(value, below(place, std::to_string(nodes.size()))));
+  return nodes;
+}
+
+Node to_node(const Json& value, const std::string& place) {
+  const Location where{place};
+  switch (value.type()) {
+    case Json::value_t::object:
+      return {where, to_table(value, place)};
+    case Json::value_t::array:
+      return {where, to_array(value, place)};
+    case Json::value_t::string:
+      return {where, Text{value.get<std::string>(), where}};
+    case Json::value_t::boolean:
+      return {where, value.get<bool>()};
+    case Json::value_t::number_unsigned:
+      if (value.get<std::uint64_t>() <= std::numeric_limits<std::int64_t>::max())
+        return {where, value.get<std::int64_t>()};
+      return {where, value.get<double>()};
+    case Json::value_t::number_integer:
+      return {where, value.get<std::int64_t>()};
+    case Json::value_t::number_float:
+      return {where, value.get<double>()};
+    default:
+      refuse(place, "null is not allowed", "a value; or leave the key out");
+  }
+}
+
+struct ToJson {
+  Json operator()(const Text& text) const { return text.text; }
+  Json operator()(const scenario::Date&) const { return nullptr; }
+  Json operator()(const Array& array) const {
+    Json all = Json::array();
+    for (const Node& node : array) all.push_back(std::visit(*this, node.value));
+    return all;
+  }
+  Json operator()(const Table& table) const { return to_json(table); }
+  template <typename Plain>
+  Json operator()(Plain plain) const {
+    return plain;
+  }
+};
+
+}  // namespace
+
+Table parse_object(std::string_view text, std::vector<std::string>* removed) {
+  Json parsed = parse(text);
+  if (!parsed.is_object()) refuse_body(fmt::format("must be a JSON object, not {}", parsed.type_name()));
+  for (auto each = parsed.begin(); removed != nullptr && each != parsed.end();) {
+    if (each->is_null()) removed->push_back(each.key());
+    each = each->is_null() ? parsed.erase(each) : std::next(each);
+  }
+  return to_table(parsed, "");
+}
+
+Json to_json(const Table& table) {
+  Json object = Json::object();
+  for (const Member& member : table.members) object[member.key] = std::visit(ToJson{}, member.node.value);
+  return object;
+}
+
+}  // namespace hearsay::control

@@ -1,0 +1,36 @@
+#pragma once
+
+// The HTTP side of a cluster's control interface.
+
+#include <cstdint>
+
+#include "http_nodes/control/api.hpp"
+#include "http_nodes/http.hpp"
+#include "http_nodes/listener.hpp"
+#include "http_nodes/viewers.hpp"
+
+namespace hearsay::http_nodes {
+
+class Loop;
+
+class ControlServer {
+ public:
+  /// Starts to serve `api` on `port` of 127.0.0.1; 0 takes a free port. Also serves the page, unless
+  /// `viewers` is null. `loop`, `api` and `viewers` must outlive the server. Throws CannotRun as a Listener
+  /// does.
+  ControlServer(std::uint16_t port, Loop& loop, control::Api& api, Viewers* viewers);
+
+  std::uint16_t port() const { return listener_.port(); }
+
+ private:
+  static void handle(evhttp_request* request, void* self);
+  void handle(evhttp_request* request);
+
+  Listener listener_;
+  Loop& loop_;
+  control::Api& api_;
+  Viewers* viewers_;
+  HttpServer http_;
+};
+
+}  // namespace hearsay::http_nodes

@@ -1,0 +1,106 @@
+#include "http_nodes/decoder.hpp"
+
+#include <algorithm>
+#include <memory>
+
+namespace hearsay::http_nodes {
+namespace {
+
+bool has_at_most(const std::vector<wire::Range>& ranges, Version limit) {
+  for (const auto [first, last] : ranges) {
+    if (last - first >= limit) return false;
+    limit -= last - first + 1;
+  }
+  return true;
+}
+
+/// Null stands for a version without entries. The reader sorts the `received` entries by key.
+bool is_same_write(const Write* published, const Write* received) {
+  if (published == nullptr || received == nullptr) return published == received;
+  const auto was_received = [received](const Entry& entry) {
+    const auto found = std::ranges::lower_bound(received->entries, entry.key, {}, &Entry::key);
+    return found != received->entries.end() && *found == entry;
+  };
+  return published->stamp == received->stamp && published->entries.size() == received->entries.size() &&
+         std::ranges::all_of(published->entries, was_received);
+}
+
+Versions union_of(std::vector<Versions::Range>& ranges) {
+  std::ranges::sort(ranges, {}, &Versions::Range::begin);
+  Versions all;
+  for (const Versions::Range range : ranges) all.append(range);
+  return all;
+}
+
+}  // namespace
+
+std::optional<protocol::Payload> Decoder::decode(const wire::Body& body, Sender sender, Tick now) {
+  const Version limit = wire::kMaxNewVersions + (sender == Sender::peer ? engine_.ledger().opened() : 0);
+  if (!has_at_most(body.tells, limit)) return std::nullopt;
+  std::vector<Versions::Range> told;
+  const auto add = [&](Version version, const Write* write) {
+    const std::optional<Slot> slot = slot_of(version, write, sender, now);
+    if (slot) told.push_back({*slot, *slot + 1});
+    return slot.has_value();
+  };
+  for (const auto [first, last] : body.tells)
+    for (Version offset = 0; offset <= last - first; ++offset)
+      if (!add(first + offset, nullptr)) return std::nullopt;
+  for (const Write& write : body.writes)
+    if (!add(write.stamp.name, &write)) return std::nullopt;
+  return protocol::Payload{
+      .tells = union_of(told), .holds = known_versions(body.holds), .wants = known_versions(body.wants)};
+}
+
+std::optional<Slot> Decoder::slot_of(Version version, const Write* write, Sender sender, Tick now) {
+  const metrics::Ledger& ledger = engine_.ledger();
+  const auto matches = [&](Slot slot) { return is_same_write(ledger.record(slot).write.get(), write); };
+  const std::optional<Slot> published = ledger.find(version);
+  if (published && (sender == Sender::external || matches(*published))) return published;
+  for (auto [each, end] = altered_.equal_range(version); each != end; ++each)
+    if (matches(each->second)) return each->second;
+  const std::optional<Slot> foreign =
+      engine_.open_foreign(version, now, write == nullptr ? nullptr : std::make_shared<const Write>(*write));
+  if (foreign && sender == Sender::peer) engine_.mark_unpublished(*foreign);
+  if (foreign && published) altered_.emplace(version, *foreign);
+  return foreign;
+}
+
+/// Leaves out the numbers that no version of the run has.
+Versions Decoder::known_versions(const std::vector<wire::Range>& ranges) {
+  if (ranges.empty()) return {};
+  update_index();
+  std::vector<wire::Range> ascending = ranges;
+  std::ranges::sort(ascending, {}, &wire::Range::first);
+  std::vector<Versions::Range> found;
+  Version covered = 0;  // Ranges may overlap, and each number is looked up once.
+  for (const wire::Range& range : ascending) {
+    if (range.last <= covered) continue;
+    const Version first = std::max(range.first, covered + 1);
+    covered = range.last;
+    for (auto row = index_.lower_bound(first); row != index_.end(); ++row) {
+      const auto [row_last, slots] = *row;
+      const Version row_first = row_last - (slots.end - slots.begin - 1);
+      if (row_first > range.last) break;
+      found.push_back({slots.begin + static_cast<Slot>(std::max(first, row_first) - row_first),
+                       slots.end - static_cast<Slot>(row_last - std::min(range.last, row_last))});
+    }
+  }
+  return union_of(found);
+}
+
+void Decoder::update_index() {
+  const metrics::Ledger& ledger = engine_.ledger();
+  for (; indexed_ < ledger.opened(); ++indexed_) {
+    const Version version = ledger.version(indexed_);
+    if (ledger.find(version) != indexed_) continue;  // It was altered.
+    Versions::Range slots = {indexed_, indexed_ + 1};
+    if (const auto row = index_.find(version - 1); row != index_.end() && row->second.end == indexed_) {
+      slots.begin = row->second.begin;
+      index_.erase(row);
+    }
+    index_.emplace(version, slots);
+  }
+}
+
+}  // namespace hearsay::http_nodes

@@ -1,0 +1,91 @@
+#pragma once
+
+#include <curl/curl.h>
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "gossip/engine/event.hpp"
+
+namespace hearsay::http_nodes {
+
+/// A message on its way to `message.node`.
+struct Request {
+  engine::Event message;
+  std::string body;
+};
+
+/// What came of a request.
+struct TransferResult {
+  engine::Event request;
+  bool was_delivered = false;  ///< The node has handled the request, even if no response came.
+  long status = 0;             ///< It is 0 if no whole response came.
+  std::string body = {};
+  std::string error = {};  ///< It says why no whole response came.
+};
+
+/// A reusable libcurl handle for PUT /gossip.
+class Transfer {
+ public:
+  Transfer();
+  Transfer(Transfer&&) = delete;
+
+  /// Returns the transfer that owns the handle.
+  static Transfer& of(CURL* easy);
+
+  /// Whether this process has issued the ticket, now or earlier.
+  static bool is_own_ticket(std::string_view ticket);
+
+  /// Prepares the handle. A garbled message gets a corrupt body. For a message that is cut, the connection
+  /// closes in the middle of the request. `url` must outlive the transfer.
+  void prepare(Request request, CURLU* url);
+
+  /// Call this when libcurl has finished. A failure makes the ticket invalid, so a node ignores the request
+  /// if it still arrives.
+  TransferResult finish(CURLcode result);
+
+  /// Whether the request has this ticket, and its node has not handled it yet.
+  bool awaits(std::string_view ticket) const { return is_undelivered() && ticket == ticket_; }
+  bool is_undelivered() const { return !was_delivered_ && !request_.message.cut; }
+  void mark_delivered() { was_delivered_ = true; }
+
+  /// Returns how many calls in a row have found that no further byte was sent or received.
+  unsigned count_idle_checks();
+
+  CURL* handle() const { return easy_.get(); }
+  const engine::Event& message() const { return request_.message; }
+  std::uint64_t new_connections() const;
+
+ private:
+  struct FreeEasy {
+    void operator()(CURL* easy) const { curl_easy_cleanup(easy); }
+  };
+  struct FreeList {
+    void operator()(curl_slist* list) const { curl_slist_free_all(list); }
+  };
+
+  static std::size_t on_response_bytes(char* bytes, std::size_t size, std::size_t count, void* self) noexcept;
+  static std::size_t on_body_needed(char* into, std::size_t size, std::size_t count, void* self);
+  static int on_connected(void* self, char*, char*, int, int);
+
+  template <typename Value>
+  void set(CURLoption option, Value value);
+  template <typename Value>
+  Value get(CURLINFO info) const;
+  void issue_ticket();
+
+  std::unique_ptr<curl_slist, FreeList> headers_;
+  std::unique_ptr<CURL, FreeEasy> easy_;
+  std::string ticket_;
+  Request request_ = {};
+  std::string response_;
+  bool was_delivered_ = false;
+  bool has_sent_part_ = false;  // of a request that is cut
+  unsigned attempts_ = 0;
+  curl_off_t bytes_at_check_ = 0;
+  unsigned idle_checks_ = 0;
+};
+
+}  // namespace hearsay::http_nodes

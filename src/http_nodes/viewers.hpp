@@ -1,0 +1,39 @@
+#pragma once
+
+// The browsers that watch a running cluster.
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+
+struct evhttp_connection;
+struct evhttp_request;
+
+namespace hearsay::http_nodes {
+
+class Viewers {
+ public:
+  /// `recording` returns the JSON that a new browser loads first.
+  explicit Viewers(std::function<std::string()> recording) : recording_(std::move(recording)) {}
+  ~Viewers();
+  Viewers(const Viewers&) = delete;
+  Viewers& operator=(const Viewers&) = delete;
+
+  /// Answers a request for the page, its files or its events. Returns false if `path` is anything else.
+  bool answer(evhttp_request* request, std::string_view path);
+
+  /// Sends an event to all browsers. It closes the connection of one that reads too slowly.
+  void tell(std::string_view event, const std::string& data);
+
+  bool empty() const { return listening_.empty(); }
+
+ private:
+  static void gone(evhttp_connection* connection, void* self);
+  void listen(evhttp_request* request);
+
+  std::function<std::string()> recording_;
+  std::map<evhttp_connection*, evhttp_request*> listening_;
+};
+
+}  // namespace hearsay::http_nodes

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "base/time.hpp"
+
+namespace hearsay::metrics {
+
+class Ledger;
+
+struct LatencyFigure {
+  std::string_view name;
+  double share;  ///< the quantile
+};
+
+/// The quantiles of commit latency that results show.
+inline constexpr std::array<LatencyFigure, 5> kLatencyFigures = {
+    {{"min", 0}, {"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}, {"max", 1}}};
+
+/// The exact commit latencies of a cluster that still runs, including the versions of outside clients. A
+/// version counts once it is committed or lost.
+class CommitLatencies {
+ public:
+  /// Adds the versions that were committed or lost since the last call. Always pass the same ledger.
+  void update(const Ledger& ledger, Tick now);
+
+  /// Lost versions count as infinitely late. Nothing if the quantile falls on one, or if no version counts
+  /// yet.
+  std::optional<Duration> at(double share) const;
+
+  std::uint64_t committed_within(Duration time) const;
+  std::uint64_t committed() const { return committed_within(kNever - 1); }
+  std::uint64_t lost() const { return ascending_.size() - committed(); }
+  Duration sum() const { return sum_; }  ///< of the committed versions
+
+ private:
+  std::vector<Duration> ascending_;  // lost: kNever
+  std::vector<Slot> open_;           // the slots below `next_` that do not count yet
+  Slot next_ = 0;
+  Duration sum_ = 0;
+};
+
+}  // namespace hearsay::metrics

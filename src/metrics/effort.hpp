@@ -1,0 +1,73 @@
+#pragma once
+
+// Counts how often a cluster was started and how much work that took, by the purpose of each run.
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+namespace hearsay::metrics {
+
+class Effort {
+ public:
+  struct Count {
+    std::uint64_t runs = 0;
+    std::uint64_t work = 0;
+
+    /// The trapped system calls, which follow the processor time more closely than `work` does. See
+    /// host::Setup::calls for their weights.
+    std::uint64_t calls = 0;
+
+    Count& operator+=(const Count& more) {
+      runs += more.runs;
+      work += more.work;
+      calls += more.calls;
+      return *this;
+    }
+  };
+  using ByPurpose = std::map<std::string, Count>;
+
+  /// Many runs may use the result of one run. That has an `identity` other than 0, and counts only once.
+  void add(std::string_view purpose, const Count& count, std::uint64_t identity = 0) {
+    include({std::string(purpose), identity}, count);
+  }
+
+  Effort& operator+=(const Effort& other) {
+    for (const auto& [key, count] : other.all_) include(key, count);
+    return *this;
+  }
+
+  ByPurpose by_purpose() const {
+    ByPurpose sums;
+    for (const auto& [key, count] : all_) sums[key.first] += count;
+    return sums;
+  }
+
+  Count total() const {
+    Count sum;
+    for (const auto& [key, count] : all_) sum += count;
+    return sum;
+  }
+
+  /// Leaves out the runs that have an identity, since further seeds do not need them again.
+  Count unshared() const {
+    Count sum;
+    for (const auto& [key, count] : all_)
+      if (key.second == 0) sum += count;
+    return sum;
+  }
+
+ private:
+  using Key = std::pair<std::string, std::uint64_t>;  // a purpose and an identity
+
+  void include(const Key& key, const Count& more) {
+    Count& own = all_[key];
+    if (key.second != 0) own = {};
+    own += more;
+  }
+
+  std::map<Key, Count> all_;
+};
+
+}  // namespace hearsay::metrics

@@ -1,0 +1,143 @@
+#pragma once
+
+// What a program of the user did wrong in a run. Checks make findings, and the judge rules on them.
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/batch.hpp"
+#include "base/ending.hpp"
+#include "base/ids.hpp"
+#include "base/time.hpp"
+
+namespace hearsay::metrics {
+
+/// A kind of mistake that programs make.
+struct Flaw {
+  std::string kind = {};    ///< its name, such as "not-retried". Compare kinds, never sentences
+  std::string should = {};  ///< what a program without this flaw does
+};
+
+/// What kind of trouble a finding shows. An excuse explains only some kinds.
+enum class Symptom : std::uint8_t {
+  other,
+  lack,          ///< nodes lack data of each other
+  order,         ///< a write lost against an older one
+  belief,        ///< nodes are wrong about who is alive
+  refusal,       ///< nodes take no writes
+  silence,       ///< a node runs, but does not answer
+  exit,          ///< a node exited with a status
+  failed_start,  ///< a node did not come up again
+  not_ready,     ///< the same, though it runs
+  crash,         ///< a fatal signal, a hang or a flood
+};
+
+/// Where and when a finding lies. That decides which excuses may explain it.
+struct Scope {
+  std::vector<Symptom> symptoms = {Symptom::other};
+
+  /// The groups of nodes that differ from each other. kInitiator stands for a node that is not known. Empty:
+  /// the finding is about its own node alone.
+  std::vector<std::vector<NodeId>> sides = {};
+
+  Tick since = kNever;  ///< it may have begun this early; kNever: it began at `until`
+  Tick until = kNever;  ///< when it was seen; kNever: at the moment of the finding
+
+  /// A running peer has the data that a node lacks. So no loss of power explains it.
+  bool is_repairable = false;
+};
+
+/// Something that a program of the user did wrong.
+struct Finding {
+  std::uint32_t run = 0;  ///< the index of the run in a merged result
+  std::string text = {};  ///< a sentence without a full stop
+  Flaw flaw = {};
+  Version version = 0;       ///< the version that a node lacks; 0: none
+  NodeId node = kInitiator;  ///< the node that lacks it, or made the mistake; kInitiator: no single one
+  Tick at = kNever;          ///< the moment that matters; kNever: there is none
+  std::vector<std::string> log =
+      {};  ///< the end of the log at a crash, or a detector's report. Stores do not keep it
+
+  /// The figure that counts it, or whose worst case it tells. Empty: it is a plain warning, which no
+  /// expectation judges. A run has at most one of those for each kind of flaw and each request.
+  std::string figure = {};
+
+  /// The message to `node` that the text quotes. Stores do not keep it.
+  struct Quoted {
+    NodeId from;
+    Tick arrived;
+  };
+  std::optional<Quoted> quoted = {};
+
+  // Of the following, stores keep what store/details.cpp declares.
+  Scope scope = {};
+  std::uint64_t lacking = 0;          ///< its part of Programs::lacking
+  std::set<Fate> blamed = {};         ///< the faults that its text names
+  bool has_untested_blame = false;    ///< Its text and its kind may name faults that it does not need.
+  bool has_new_kind = false;          ///< The test of its blame has changed its kind.
+  std::string counts_as = {};         ///< findings that share this count as one; empty: it counts by itself
+  std::string request = {};           ///< It names the invariant that is broken, or the late action.
+  std::optional<Ending> ending = {};  ///< of the process that crashed or hung
+
+  // The parts of its signature: see checks/signature.hpp.
+  std::string mark = {};                     ///< what tells it from other bugs of its kind
+  std::optional<std::string> old_mark = {};  ///< that of release 0.5, if it may be another one
+
+  /// The function that crashed or is blocked. Empty if the mark already names the place.
+  std::optional<std::string> frame = {};
+
+  /// Other signatures whose entries accept it, since an earlier release named it or its parts so.
+  std::set<std::string> old_signatures = {};
+
+  /// Release 0.10 tolerated this finding, or named it otherwise. This is the signature that it gave instead.
+  /// It is empty if that release reported nothing.
+  std::optional<std::string> former_signature = {};
+
+  std::optional<bool> needs_a_fault = {};  ///< of a symptom
+
+  // What it causes, or what has caused it.
+  std::optional<NodeId> takes_out = {};  ///< the cluster has lost this node by it
+
+  /// The figure and the node of the finding that this one only accompanies.
+  std::optional<std::pair<std::string, NodeId>> part_of = {};
+
+  /// What the finding was before an excuse turned it into a warning.
+  struct Excused {
+    std::string figure;
+    std::string kind;
+    std::vector<std::string> faults;
+  };
+  std::optional<Excused> excused = {};
+
+  std::string observed =
+      {};  ///< Its text without the faults that it blames. It is empty if only the whole text is known.
+  std::set<std::string> places =
+      {};  ///< Each pair of lines between which a race with this signature happened.
+
+  bool lacks_frame() const { return ending && !frame; }
+
+  void set_former_signature(const std::string& signature) {
+    former_signature = signature;
+    if (!signature.empty()) old_signatures.insert(signature);
+  }
+};
+
+/// Counts findings as their figure does.
+class Count {
+ public:
+  void add(const Finding& finding) {
+    if (finding.counts_as.empty() || shared_.insert(finding.counts_as).second) ++value_;
+  }
+  std::uint64_t value() const { return value_; }
+
+ private:
+  std::set<std::string> shared_;
+  std::uint64_t value_ = 0;
+};
+
+}  // namespace hearsay::metrics

@@ -1,0 +1,450 @@
+#pragma once
+
+// What a run measured: plain data that every world fills in alike, and that verdicts and reports read.
+
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/batch.hpp"
+#include "base/build.hpp"
+#include "base/digest.hpp"
+#include "base/ids.hpp"
+#include "base/time.hpp"
+#include "base/write.hpp"
+#include "metrics/effort.hpp"
+#include "metrics/finding.hpp"
+#include "metrics/tally.hpp"
+
+namespace hearsay::metrics {
+
+struct Journal;
+
+/// How a version ended.
+enum class End {
+  committed,
+  lost,
+  open,  ///< only after an interruption: published less than `deadline` before it
+};
+
+/// The messages that one fault dropped on their way to nodes that still lacked the version when it settled.
+struct Taken {
+  std::uint32_t fault;  ///< index into Outcome::faults
+  std::uint64_t messages;
+};
+
+/// One version of one run.
+struct VersionRecord {
+  std::uint32_t run = 0;  ///< the index of the run in a merged result
+  Version version = 0;
+  End end = End::open;
+  Tick published = 0;          ///< the intended instant
+  Tick committed = kNever;     ///< kNever unless it ended committed
+  std::uint32_t required = 0;  ///< how many nodes had to hold it when it settled
+  std::uint32_t holding = 0;   ///< how many of these nodes held it then
+  std::uint64_t learnings = 0;
+  std::uint64_t sent = 0;         ///< messages that tell it
+  Tick last_learned = kNever;     ///< the last time a node learned it; kNever: it never entered the cluster
+  std::vector<Taken> taken = {};  ///< if lost: dropped messages to nodes that lack it, by fault
+  std::uint64_t refused = 0;      ///< if lost: failed or rejected messages to nodes that lack it
+  bool foreign = false;           ///< a foreign client published it: nobody judges it
+  std::uint32_t down = 0;         ///< if lost: how many of the nodes that lack it were down at its end
+  std::uint32_t overtaken = 0;  ///< nodes that lacked it at its commit, but held newer values of all its keys
+  std::shared_ptr<const Write> write = {};  ///< what it carries; null: nothing
+
+  /// The share of the required nodes that hold it when the run ends. Records of older releases lack it.
+  std::optional<double> coverage = {};
+
+  // These fields are for worlds in which times are not exact, or foreign clients may tell versions:
+  Tick earliest = kNever;  ///< the earliest time at which it may have committed; kNever: not in time
+  Tick latest = 0;         ///< the latest such time; 0: no later than it did; kNever: maybe not at all
+  bool unsure = false;     ///< even if it is lost, it may have committed
+  std::uint32_t sure = std::numeric_limits<std::uint32_t>::max();  ///< how many nodes surely hold it
+
+  /// The first few of the nodes that `down` and `returned` count.
+  std::vector<NodeId> down_nodes = {};
+  static constexpr std::size_t kMostDownNodes = 6;
+  std::uint32_t returned = 0;  ///< If lost: the nodes that lack it since they were down, and are back.
+  std::vector<std::uint32_t> kills = {};  ///< The indices of the faults that took `down_nodes` down.
+
+  /// Whether a late machine or a foreign client may have changed which nodes the version reached.
+  bool in_doubt() const { return unsure || latest == kNever; }
+
+  bool never_entered() const { return learnings == 0; }
+
+  /// The time from publish to commit; kNever unless the version committed.
+  Duration latency() const { return end == End::committed ? committed - published : kNever; }
+};
+
+/// The balance of messages: sent = delivered + dropped + failed + in_flight, exactly.
+struct Messages {
+  std::uint64_t sent = 0;
+  std::uint64_t delivered = 0;  ///< the receiver's handler took it in
+  std::uint64_t dropped = 0;    ///< a fault dropped it
+  std::uint64_t failed = 0;     ///< its connection broke, or the receiver was down
+  std::uint64_t in_flight = 0;  ///< none of these when the run ended
+  std::uint64_t duplicated = 0;
+  std::uint64_t delayed = 0;   ///< held back by a fault
+  std::uint64_t rejected = 0;  ///< delivered, but the receiver found it invalid
+  std::uint64_t foreign = 0;   ///< requests of foreign clients; `sent` does not count them
+  std::uint64_t bytes = 0;     ///< the bodies of all messages that were sent, without headers
+
+  Messages& operator+=(const Messages& other);
+};
+
+/// What a fault hit, if nodes are servers.
+struct HitUnits {
+  std::uint64_t datagrams = 0;
+  std::uint64_t packets = 0;   ///< of TCP
+  std::uint64_t requests = 0;  ///< whole ones, of HTTP/1
+  std::uint64_t responses = 0;
+
+  HitUnits& operator+=(const HitUnits& other);
+};
+
+/// The proof that a fault hit.
+struct Evidence {
+  std::string name;
+  std::string kind;
+  std::uint64_t eligible = 0;  ///< messages that reached it, matched its selectors and came in its window
+  std::uint64_t hit = 0;
+  std::uint64_t added = 0;            ///< the part of `hit` from runs that were added to decide a rate
+  bool on_nodes = false;              ///< it acts on nodes: `hit` counts actions while a version is unsettled
+  bool off = false;                   ///< set to do nothing
+  bool opened = false;                ///< a window of it opened before the run ended
+  bool shared = false;                ///< it drew something that the versions of a run share
+  double expected_hits = 0;           ///< the expected number of hits if chance decides them; else = eligible
+  std::optional<double> chance = {};  ///< the configured chance of an eligible message to be hit, if any
+  bool independent = false;           ///< each eligible message was hit with `chance`, independently
+
+  std::vector<Tick> times = {};  ///< the first kMostTimes instants at which it acted on nodes
+  std::uint64_t instants = 0;    ///< at how many instants it acted
+  static constexpr std::size_t kMostTimes = 1'000;
+
+  HitUnits units = {};
+  std::vector<NodeId> victims = {};  ///< The first kMostTimes nodes that it hit, in order.
+  Tick began = 0;                    ///< When it first opened, if it did. Merged runs have the latest time.
+
+  void add_victims(const std::vector<NodeId>& more) {
+    for (const NodeId node : more)
+      if (victims.size() < kMostTimes) victims.push_back(node);
+  }
+
+  /// The fault acted at this instant. Call this once for each instant.
+  void add_time(Tick at) {
+    if (++instants <= kMostTimes) times.push_back(at);
+  }
+};
+
+/// The distribution of many durations. Mostly, this is how late the machine was: with each event that was
+/// due, and with each message until its receiver took it in or the message failed.
+struct Lag {
+  Duration p50 = 0;
+  Duration p99 = 0;
+  Duration max = 0;
+};
+
+/// The greater value of each figure. If one side is missing, returns the other.
+std::optional<Lag> worst(const std::optional<Lag>& a, const std::optional<Lag>& b);
+
+/// How the scenario clock of a live run dealt with the machine.
+struct ClockWait {
+  Duration waited = 0;  ///< The wall time for which the clock stood still. Merged runs have the sum.
+  Duration slack = 0;   ///< The most that the machine can have added to a latency.
+};
+
+/// The messages sent while a phase of the scenario was open.
+struct PhaseMessages {
+  std::string name;
+  std::uint64_t sent = 0;
+  std::uint64_t dropped = 0;
+  std::uint64_t duplicated = 0;
+  std::uint64_t delayed = 0;
+};
+
+/// How a run recovered from its faults. Merged runs keep the worst time.
+struct Recovery {
+  Duration longest = 0;  ///< from when the faults healed until every node that was up held every version
+                         ///< published before; kNever: it never did
+  std::uint32_t unhealed = 0;  ///< runs that ended before their faults healed; `longest` ignores them
+  Duration late = 0;           ///< how much of `longest` may be an error of measurement
+};
+
+/// A key for which nodes that are up serve different values at the end of a run.
+struct Apart {
+  std::uint32_t run = 0;  ///< the index of the run in a merged result
+  std::string key = {};
+  Tick since = 0;                   ///< when the first value that some of them lack was written
+  std::vector<NodeId> behind = {};  ///< the nodes that do not serve the newest value
+  Version newest = 0;               ///< the version that has the newest value
+};
+
+/// What nodes served, where versions carry entries.
+struct Served {
+  std::vector<Apart> apart = {};
+  Lag staleness = {};  ///< how long a node went on serving a value after a newer one was written; kNever: to
+                       ///< the end. Merged runs keep the worst.
+  Duration late = 0;   ///< how much of `staleness` may be an error of measurement
+  std::uint64_t beaten = 0;  ///< how many writes lost against older ones, because the clocks of nodes differ
+};
+
+/// The figures that Maelstrom prints, computed by its rules. Merged runs keep the worst latencies.
+struct MaelstromFigures {
+  std::uint64_t operations = 0;  ///< the writes and reads of clients, with their last reads
+  std::uint64_t answered = 0;    ///< operations that succeeded
+  std::uint64_t messages = 0;    ///< between nodes, and to and from services
+  std::uint64_t stable = 0;      ///< values that all reads show from some time on; a counter has none
+  std::uint64_t stale = 0;       ///< stable values that a read missed after they were acknowledged
+  std::uint64_t lost = 0;        ///< acknowledged values that a last read missed
+  Duration median = 0;           ///< from a write to the last read that missed its value
+  Duration p95 = 0;
+  Duration p99 = 0;
+  Duration max = 0;
+};
+
+/// A wait beyond the quiet time, for what time may mend.
+struct Overtime {
+  Duration quiet = 0;           ///< how long the cluster had in all
+  Duration too_short = 0;       ///< the longest time after which it still failed
+  bool has_progress = false;    ///< more time mended something
+  bool is_progressing = false;  ///< the last extension did
+};
+
+/// How a run in haste waited for its cluster.
+struct Waits {
+  /// How long a failure lasted at most that time then mended, by the stem of its signature.
+  std::map<std::string, Duration> mended_after = {};
+
+  std::optional<Overtime> needed = {};     ///< the longest that ended with a cluster that was right
+  std::optional<Overtime> outlasted = {};  ///< one that ended with a failure
+  Duration of_controls = 0;      ///< The longest quiet time that a control run needed, if it waited longer.
+  bool has_settled = false;      ///< in the end, for as long as a short ending needs
+  bool is_short = false;         ///< the run had a short ending
+  bool has_short_round = false;  ///< A round has not awaited a failure that the search knows.
+};
+
+/// Says why a run with `cut_short` has no verdict.
+inline constexpr const char* kCutShort =
+    R"(a run spent its budget of steps; "budget" in [clients] sets a larger one)";
+
+/// What a run showed of the user's own program, if nodes run it.
+struct Programs {
+  std::vector<Finding> findings = {};  ///< by run
+  std::vector<Tallies> figures = {};   ///< by run; checks declare what their names mean
+
+  std::uint64_t unanswered = 0;  ///< versions that no node acknowledged: nobody judges them
+  bool busy = false;             ///< nodes were still reading at the end: missing versions may be in flight
+  std::string repeats = {};      ///< whether a second run was the same, as a sentence; empty: there was none
+  std::uint64_t lacking =
+      0;                   ///< versions that last reads lack; for counters, by how much their sums are wrong
+  bool cut_short = false;  ///< the budget of work ended a run, so its versions are not judged
+  std::uint64_t work = 0;  ///< steps: a node woke, wrote a line, or wrote 1000 bytes
+  std::uint64_t service_messages = 0;  ///< to and from services; `Outcome::messages` does not count them
+  Duration precision = 0;              ///< the most by which a latency may be too long
+  MaelstromFigures maelstrom = {};
+
+  /// Why some run did not judge a figure, by its name.
+  std::map<std::string, std::string, std::less<>> unjudged = {};
+
+  /// Why nothing in any run could have raised a figure, by its name.
+  std::map<std::string, std::string, std::less<>> inapplicable = {};
+
+  /// Tells in words what gave a metric its value in one run. It is no mistake. Stores do not keep it.
+  struct WorstCase {
+    std::string metric;
+    std::string text;
+    std::uint32_t run = 0;
+  };
+  std::vector<WorstCase> worst_cases = {};
+
+  /// Release 0.10 would have given these figures another value in some run. Stores do not keep this.
+  std::set<std::string, std::less<>> redefined = {};
+
+  /// What a container did until the end of a run.
+  struct Service {
+    bool has_finished = false;  ///< It has exited with 0.
+    bool has_crashed = false;
+    std::set<NodeId> senders = {};  ///< These nodes have sent it a packet.
+    std::string program = {};       ///< Its process with sockets was started by this name, cut to 15 bytes.
+    std::set<std::uint16_t> tcp = {};
+    std::set<std::uint16_t> udp = {};
+    std::map<std::string, std::string> answers =
+        {};  ///< It has the first answer with which each invariant held.
+  };
+
+  /// What servers did on the network. Stores do not keep it.
+  struct Traffic {
+    std::set<std::uint16_t> udp = {};  ///< the ports on which they listen in the end
+    std::set<std::uint16_t> tcp = {};
+    std::optional<NodeId> most_named = {};  ///< whose name the others looked up most; nothing: none did
+    std::vector<NodeId> seeds =
+        {};  ///< in a run without faults: those that the commands or files of others name
+    std::vector<Service> services = {};  ///< It has one for each node if some run in images.
+  } traffic = {};
+
+  std::set<Build> builds = {};  ///< of the programs that got ready. Stores do not keep them
+
+  /// The longest run of plain words in each line that servers logged. Stores do not keep them.
+  std::set<std::string> phrases = {};
+
+  /// How many steps of the scenario did not meet a working cluster, since nodes had crashed or the run had
+  /// failed before.
+  std::size_t unjudged_steps = 0;
+
+  /// The error of a jq filter that has kept a check from judging the end of a run. It is empty if there is
+  /// none.
+  std::string filter_error = {};
+
+  /// When Hearsay ended all faults for good, in the first run.
+  Tick healed = kNever;
+
+  /// So many nodes have crashed that no cluster was left to judge.
+  bool has_fallen = false;
+
+  /// It counts this run, and all further runs that its result has needed. Stores do not keep it.
+  Effort effort = {};
+
+  // What a search learns from a run: see Lesson. Stores do not keep it.
+  Waits waits = {};
+  std::set<std::string> upheld = {};     ///< the excuses that a second run has upheld
+  std::set<std::string> refuted = {};    ///< A second run has shown that these excuses do not hold.
+  std::set<std::string> concluded = {};  ///< the findings of a full ending
+
+  /// The assertions that should hold some time, by message: whether they did. Stores do not keep them.
+  std::map<std::string, bool> sometimes = {};
+  std::shared_ptr<const Journal> journal = {};  ///< only if the run was asked for it; of the first run
+
+  /// It says why the run did not judge a bound, such as `the time of the action "sync"`. The reason is empty
+  /// if it did.
+  std::map<std::string, std::string> bounds = {};
+
+  /// The findings of a figure; with "", the plain warnings.
+  std::vector<Finding> findings_of(std::string_view figure) const;
+  std::uint64_t count_of(std::string_view figure) const;
+
+  /// Returns the worst case of a metric in a run, or else its first finding there. It may be empty.
+  std::string worst_case_of(std::string_view metric, std::size_t run) const;
+
+  /// A figure of all runs together. Nothing if some run lacks it.
+  std::optional<Tally> tally_of(std::string_view figure) const;
+
+  /// For a single run: adds a finding to a figure, or gives the tally of a figure to fill.
+  void add(std::string_view figure, Finding finding);
+  Tally& measure(std::string_view figure);
+
+  /// Says why the run cannot judge a figure. The first reason stays.
+  void cannot_judge(std::string_view figure, std::string why) { unjudged.emplace(figure, std::move(why)); }
+};
+
+/// The figure of an expectation in one run. Its least and its greatest possible value differ if a late
+/// machine or a foreign client may have changed it. NaN: the run does not show the figure.
+struct Fact {
+  double least = 0;
+  double greatest = 0;
+  double seen = greatest;
+};
+
+/// Messages that were sent just after the window of a fault opened or closed, or a node went down or came up.
+/// On a machine that is never late, they might have been sent before. Only stores of schema 8 have them.
+struct NearWindows {
+  std::uint64_t sent = 0;
+  std::uint64_t hit = 0;  ///< how often faults hit them
+};
+
+/// The versions that restarted nodes lack at the end of a run. Merged runs have the sums.
+struct Shortfalls {
+  struct OfNode {
+    NodeId node = 0;
+    std::uint64_t versions = 0;
+  };
+
+  static constexpr std::size_t kMostNamed = 6;
+  std::vector<OfNode> named = {};  ///< The nodes with the lowest numbers, ascending.
+  std::uint64_t of_others = 0;
+
+  void add(NodeId node, std::uint64_t versions);
+};
+
+/// What statistics count as one independent observation.
+enum class Unit { version, run };
+
+/// One run, or several merged ones.
+struct Outcome {
+  std::string world;
+  std::uint64_t seed = 0;  ///< of the first run; run i uses seed + i
+  std::uint32_t runs = 1;
+  std::uint32_t added = 0;  ///< how many of the last runs serve only to decide a rate
+  std::uint32_t nodes = 0;
+  Duration duration = 0;  ///< summed over the runs
+  bool interrupted = false;
+  Unit unit = Unit::version;
+  bool sequential = false;  ///< runs were added until they were enough: statistics must allow for that
+  std::vector<VersionRecord> versions;  ///< by run, then in order of publishing
+  std::vector<VersionRecord> foreign;   ///< versions that foreign clients published
+  std::uint64_t meddled = 0;            ///< how many of `versions` a node learned from foreign clients
+  NearWindows near_windows = {};
+  Messages messages;
+  std::vector<PhaseMessages> phases;      ///< only phases that expectations name
+  std::vector<Evidence> faults;           ///< in file order
+  std::optional<Recovery> recovery;       ///< only where it was asked for
+  std::optional<Served> served = {};      ///< only where versions carry entries
+  std::optional<Programs> programs = {};  ///< only where nodes run the user's own program
+  std::vector<Fact> facts;                ///< for each run, one for each expectation
+  std::optional<Digest> trace_digest;     ///< only of deterministic worlds
+  Digest learned_digest = {};             ///< who learned what in which life, no times
+  std::optional<Lag> lag;                 ///< only of worlds in real time
+  Shortfalls restarted = {};
+  std::optional<ClockWait> clock = {};  ///< Only if the clock waits for the machine.
+
+  Duration waited() const { return clock ? clock->waited : 0; }
+};
+
+/// The figures that text, JSON and verdicts give of an outcome's versions. Open versions count only in
+/// `published` and `open`.
+struct Summary {
+  std::uint64_t published = 0;
+  std::uint64_t committed = 0;
+  std::uint64_t lost = 0;
+  std::uint64_t late = 0;  ///< So many of the lost versions are writes of a program that are late.
+  std::uint64_t never_entered = 0;
+  std::uint64_t open = 0;
+  std::uint64_t overtaken = 0;  ///< committed, though some nodes hold only newer values of its keys
+  double coverage = 0;          ///< the mean of `share_holding` over the settled versions; 1 if there is none
+  double per_version = 0;       ///< messages sent per version published; 0 if there is none
+  double redundancy = 0;  ///< how often versions were told for each time that a node learned one, minus 1; at
+                          ///< least 0: nodes also learn what they write themselves
+  std::vector<Duration> latencies;  ///< of committed and lost versions, ascending; lost: kNever
+};
+
+Summary summarize(const Outcome& outcome);
+
+/// The version's `coverage`. For a record without it, the share of the required nodes that held the version
+/// when it settled.
+double share_holding(const VersionRecord& version);
+
+/// Whether every node got the version, but only after its deadline. A program may take until the run ends.
+bool is_late(const VersionRecord& version, const Outcome& outcome);
+
+/// Nearest rank: the smallest value that at least `share` (0..1) of the values do not exceed; 0: the least.
+/// `ascending` must not be empty.
+Duration quantile(const std::vector<Duration>& ascending, double share);
+
+/// The quantile of a summary's latencies; nothing if it falls on a lost version, or if no version has
+/// settled.
+std::optional<Duration> latency(const Summary& summary, double share);
+
+/// Whether a quantile that has no latency falls on a late write. Those rank before the writes that never
+/// came.
+bool falls_on_late_write(const Summary& summary, double share);
+
+/// Appends the next run of the same scenario under another seed: sums counts, messages and evidence, joins
+/// the versions, takes the worst lag, and folds the digests in order.
+void merge(Outcome& into, Outcome&& next);
+
+}  // namespace hearsay::metrics

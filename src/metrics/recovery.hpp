@@ -1,0 +1,73 @@
+#pragma once
+
+// How long a cluster takes to recover after its faults healed. It has recovered when every node that is up
+// holds every version that the faults may have kept from it: a version that was on its way when they began,
+// that was published before they healed, or that a node lost.
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "base/time.hpp"
+#include "metrics/outcome.hpp"
+
+namespace hearsay::metrics {
+
+/// Counts how many of these versions each node that is up lacks. When the sum is 0, the cluster has
+/// recovered. That holds for good, unless a node drops such a version.
+class RecoveryMeter {
+ public:
+  /// Starts to measure; the faults begin at `begin`. Without this call, nothing is measured.
+  void ask(Tick begin) {
+    asked_ = true;
+    begin_ = begin;
+  }
+
+  /// Whether the holders of a version must be known even after it has settled.
+  bool needs(Slot slot) const { return asked_ && (!healed() || slot < before_); }
+
+  /// A version settled, was wiped from a node that is down, or was dropped by one that is up.
+  void settled(Slot slot, Tick at);
+  void wiped(Slot slot);
+  void dropped(Slot slot);
+
+  /// Recovery never waits for this version.
+  void excuse(Slot slot) { excused_.insert(slot); }
+
+  /// The faults healed at `at`; `before` versions were opened by then. Next, call `lack` with how many of
+  /// these versions the nodes lack.
+  void heal(Tick at, Slot before);
+
+  /// `lack` raises the count of versions that nodes that are up lack. `hold` lowers it.
+  void lack(std::uint64_t more) { lacking_ += more; }
+  void hold(std::uint64_t more) { lacking_ -= more; }
+
+  /// Checks whether the cluster has recovered, after all changes of the instant `at`. Some node must be up.
+  void look(Tick at);
+
+  /// Whether recovery waits for this version. If so, report its changes with `lack` and `hold`.
+  bool counts(Slot slot) const { return slot < before_ && !over_before(slot) && !excused_.contains(slot); }
+
+  /// Whether recovery is measured, and has not come yet.
+  bool awaited() const { return asked_ && recovered_ == kNever; }
+
+  /// Nothing if recovery is not measured.
+  std::optional<Recovery> result() const;
+
+ private:
+  bool healed() const { return healed_ != kNever; }
+  bool over_before(Slot slot) const { return slot < over_before_.size() && over_before_[slot]; }
+
+  bool asked_ = false;
+  Tick begin_ = 0;
+  std::vector<bool> over_before_;  // by slot: it was over before the faults began
+  std::set<Slot> excused_;
+  Slot before_ = 0;
+  std::uint64_t lacking_ = 0;
+  Tick healed_ = kNever;
+  Tick recovered_ = kNever;
+};
+
+}  // namespace hearsay::metrics

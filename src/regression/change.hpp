@@ -1,0 +1,146 @@
+#pragma once
+
+// The result of comparing one metric. Only decide.cpp makes it. Commands and formats read it.
+
+#include <cmath>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "checks/traffic_parts.hpp"
+#include "scenario/figure.hpp"
+#include "verdict/intervals.hpp"
+
+namespace hearsay::regression {
+
+/// The probability that a command finds a change for the worse although nothing changed.
+inline constexpr double kFalseAlarm = 1.0 / 10'000;
+
+/// The gravest comes last. Only the last two keep a command from passing.
+enum class Status : std::uint8_t { same, better, excused, not_compared, undecided, worse };
+
+enum class Reason : std::uint8_t {
+  // Same.
+  no_evidence,
+  bound_holds,  ///< A bound that holds adds no stricter test.
+
+  // Better or worse.
+  significant,
+
+  // Excused.
+  gain,         ///< Another metric has improved enough for this traffic.
+  timer_phase,  ///< A slow timer may fire in a short window, or beside it.
+  short_pause,
+  slower_start,
+
+  // Not compared.
+  no_baseline_value,
+  no_value_now,
+  other_method,        ///< An earlier release measured it otherwise, or not at all.
+  lost_before,         ///< The baseline's percentile falls on a lost version.
+  crashes,             ///< A crash changes all times and all traffic.
+  other_load,          ///< The nodes, the writes, the length of the load or the faults on nodes differ.
+  counted_as_packets,  ///< Servers send as long as a run lasts, so other metrics have their traffic.
+  ended_by_storm,
+  waived,  ///< An invariant is violated, and the metric `waived` counts that instead.
+
+  // Undecided.
+  needs_runs,
+  inexact,  ///< Lag or coarse reads may explain it, so no number of runs decides it.
+  cut_short,
+  new_failure,
+  no_longer_holds,
+  same_program,  ///< A node has failed that runs the same program on both sides.
+
+  // Worse without statistics.
+  new_bug,
+  storm,
+  new_expectation,
+  no_longer_measured,
+};
+
+/// Whether one run proves a regression.
+inline bool is_proof(Reason reason) {
+  return reason == Reason::new_bug || reason == Reason::storm || reason == Reason::new_expectation ||
+         reason == Reason::no_longer_measured;
+}
+
+enum class Kind : std::uint8_t {
+  rate,       ///< A fraction of the versions or nodes. Less is worse.
+  bound,      ///< The fraction of the runs or versions that meet an expectation. Less is worse.
+  latency,    ///< In microseconds. kNever stands for a lost version.
+  time,       ///< A time that a check measures, in microseconds.
+  count,      ///< A count of a check, as the mean over the runs.
+  messages,   ///< The mean over the runs.
+  signature,  ///< The fraction of the runs that have a failure or a warning.
+};
+
+enum class Strength : std::uint8_t {
+  none,
+  hint,    ///< More runs are worth their cost.
+  likely,  ///< It is too clear for a pass.
+  significant,
+};
+
+/// What a statistical test has found.
+struct Evidence {
+  Strength loss = Strength::none;
+  Strength gain = Strength::none;
+  bool is_outsized = false;                        ///< The mean or the tail is several times worse.
+  std::uint64_t runs_to_decide = 0;                ///< An estimate, for a loss that is not significant yet.
+  std::optional<verdict::Interval> interval = {};  ///< For the difference of two fractions.
+  std::uint64_t pairs = 0;                         ///< The runs with the same seed on both sides.
+  std::uint64_t worse_pairs = 0;
+  std::uint64_t better_pairs = 0;
+};
+
+/// One kind of traffic in one time of the runs.
+struct TrafficPart {
+  std::string kind;  ///< "UDP port 7946", or the type of a message in quotes
+  checks::TrafficTime time;
+  double before;  ///< Both are amounts per second. NaN: the baseline does not tell.
+  double now;
+};
+
+struct Change {
+  /// What `before` and `now` of a time are. They are the medians, unless only a few runs are worse.
+  enum class Statistic : std::uint8_t { usual, p90, worst_run };
+
+  std::string subject;  ///< A signature, or as in expectations: "commit_latency.p99", "lost == 0".
+  Kind kind = Kind::rate;
+  double before = NAN;  ///< NaN: that side has no value.
+  double now = NAN;
+  Status status = Status::same;
+  Reason reason = Reason::no_evidence;
+  std::string excused_by = {};  ///< The subject that has gained.
+  Evidence evidence = {};
+  std::vector<std::uint64_t> seeds = {};  ///< Up to three runs that show it. The worst one comes first.
+  Statistic statistic = Statistic::usual;
+  std::size_t runs_before = 0;  ///< The runs that `before` comes from.
+  std::size_t runs_now = 0;
+  const scenario::Figure* figure = nullptr;  ///< The figure that it is, that it bounds, or that counts it.
+  bool is_of_program = false;
+  bool is_lower_bound = false;           ///< The true value is greater than `now`.
+  std::optional<TrafficPart> part = {};  ///< This part of the traffic has moved most.
+  double bound = NAN;   ///< For an amount: the baseline's worst run, if some new run is worse than that.
+  double pays_for = 0;  ///< If it is a gain, it excuses so many times the traffic.
+  std::string excused_in = {};  ///< The scenario of `excused_by`, if that is another one.
+
+  bool is_worse() const { return status == Status::worse; }
+  bool is_undecided() const { return status == Status::undecided; }
+  bool is_traffic() const { return kind == Kind::count && figure != nullptr && figure->is_traffic; }
+  bool is_any_traffic() const { return is_traffic() || kind == Kind::messages; }
+  bool has_values() const { return !std::isnan(before) && !std::isnan(now); }
+  /// No new run has this failure, and it was frequent enough that more runs can show its fix.
+  bool may_be_fixed() const {
+    constexpr double kLeastFailingRuns = 7.5;
+    return kind == Kind::signature && status == Status::same && now == 0 && runs_now < runs_before &&
+           before * static_cast<double>(runs_before) > kLeastFailingRuns;
+  }
+  bool wants_more_runs() const {
+    return evidence.loss > Strength::none || (is_undecided() && evidence.runs_to_decide > 0);
+  }
+};
+
+}  // namespace hearsay::regression

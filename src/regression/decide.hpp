@@ -1,0 +1,66 @@
+#pragma once
+
+// Gives each metric its status. `check`, `compare` and `sweep` all ask here. docs/contributing/comparisons.md
+// shows the way.
+
+#include <map>
+#include <set>
+#include <vector>
+
+#include "regression/change.hpp"
+#include "regression/metrics.hpp"
+#include "regression/scenario_keys.hpp"
+
+namespace hearsay::regression {
+
+/// The newer side. Its runs must not be interrupted.
+struct NewRuns {
+  const scenario::Scenario& scenario;
+  const metrics::Outcome& outcome;
+  const verdict::Judgement& judgement;
+};
+
+/// A gain in one scenario has come with this growth of a metric of traffic.
+struct PaidGrowth {
+  double factor;
+  std::string gain;  ///< The subject that has gained.
+  std::string scenario;
+
+  friend bool operator==(const PaidGrowth&, const PaidGrowth&) = default;
+};
+
+/// The key is the subject of the traffic.
+using PaidTraffic = std::map<std::string, PaidGrowth>;
+
+/// Adds the growth for which the significant gains of a scenario pay. The greatest one stays.
+void add_paid_traffic(const std::vector<Change>& changes, const std::string& scenario, PaidTraffic& paid);
+
+struct Terms {
+  double error;  ///< One part of the command's chance of a false alarm. See `parts_of_error`.
+  Keys old_keys = {};
+  bool asks_the_same = false;  ///< The new runs must yield each metric of the old ones.
+  bool is_cut_short = false;   ///< The runs end before their budget, so a hint of a loss is no pass.
+  std::set<NodeId> unchanged_nodes =
+      {};                 ///< These run the new program on both sides, so their failures may be new.
+  PaidTraffic paid = {};  ///< The other scenarios of the suite pay for this.
+};
+
+/// Returns one change for each metric of either side.
+std::vector<Change> compare(const Samples& before, const NewRuns& now, const Terms& terms);
+
+/// Applies only the statistics, to exact samples of servers. The study of their error rates uses this.
+std::vector<Change> compare_samples(const Samples& before, const Samples& now, double error);
+
+/// Returns how many parts of the command's error this comparison takes.
+std::size_t parts_of_error(const Samples& before, const metrics::Outcome& now);
+
+/// Returns the least number of runs that can show any change.
+std::uint64_t least_runs(double error);
+
+/// Returns the least share of clearly worse runs that keeps 19 of 20 such comparisons from passing. The other
+/// side has `runs_before`. If something had looked worse, the sides would have grown to `most_before` and
+/// `most` runs.
+double visible_share(const metrics::Outcome& now, std::size_t runs_before, std::size_t most_before,
+                     std::size_t most, double error);
+
+}  // namespace hearsay::regression

@@ -1,0 +1,64 @@
+#include "regression/differences.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <vector>
+
+namespace hearsay::regression {
+namespace {
+
+double log_cosh(double x) { return x + std::log1p(std::exp(-2 * x)) - std::log(2.0); }
+
+/// Student's distribution: 95 % of it lie within so many standard errors on each side.
+double student(double freedom) {
+  if (freedom <= 2) return freedom == 2 ? 4.303 : 12.71;
+  return 1.96 + 2.372 / freedom + 2.823 / (freedom * freedom) + 2.87 / (freedom * freedom * freedom);
+}
+
+}  // namespace
+
+void Differences::add(double difference) {
+  ++count_;
+  sum_ += difference;
+  squares_ += difference * difference;
+  if (difference != 0) ++sizes_[std::abs(difference)];
+}
+
+/// The logarithm of a bound on the probability of such a low sum. The bound is exp(-x |sum|) times the
+/// product of cosh(x d), for any x > 0. It falls as x grows, up to the best x.
+double Differences::log_chernoff() const {
+  constexpr double kStep = 1.2;
+  double least = 0;
+  for (double x = -sum_ / squares_;; x *= kStep) {
+    double bound = x * sum_;
+    for (const auto& [size, times] : sizes_) bound += static_cast<double>(times) * log_cosh(x * size);
+    if (bound > least - 1e-9) return least;
+    least = bound;
+  }
+}
+
+bool Differences::show_fall(double error) const {
+  if (sum_ >= 0) return false;
+  const double normal = 3.22 * std::erfc(-sum_ / std::sqrt(2 * squares_)) / 2;
+  return normal <= error || log_chernoff() <= std::log(error);
+}
+
+/// With k times as many differences like these, the logarithm of the bound is k times as large.
+std::uint64_t Differences::count_to_show(double error) const {
+  return static_cast<std::uint64_t>(
+      std::ceil(static_cast<double>(count_) * std::max(1.0, std::log(error) / log_chernoff())));
+}
+
+std::optional<verdict::Interval> Differences::interval() const {
+  if (count_ < 2 || squares_ == 0) return {};
+  const auto count = static_cast<double>(count_);
+  const double variance = std::max(0.0, squares_ - sum_ * sum_ / count) / (count - 1);
+  const double margin = student(count - 1) * std::sqrt(variance / count);
+  return verdict::Interval{mean() - margin, mean() + margin};
+}
+
+std::uint64_t Differences::least_count(double error) {
+  return static_cast<std::uint64_t>(std::max(1.0, std::ceil(-std::log2(error))));
+}
+
+}  // namespace hearsay::regression

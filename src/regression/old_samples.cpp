@@ -1,0 +1,87 @@
+#include "regression/old_samples.hpp"
+
+#include <algorithm>
+#include <array>
+#include <initializer_list>
+#include <set>
+#include <string_view>
+
+#include "checks/flaws.hpp"
+#include "checks/signature.hpp"
+
+namespace hearsay::regression {
+namespace {
+
+/// Whether the text of an expectation begins with one of these metrics.
+bool is_about(std::string_view that, std::initializer_list<std::string_view> metrics) {
+  that.remove_prefix(std::min(that.size(), that.find_first_not_of(" \t")));
+  return std::ranges::any_of(metrics, [&](std::string_view metric) { return that.starts_with(metric); });
+}
+
+}  // namespace
+
+void keep_comparable(Samples& figures, const Measuring& measuring) {
+  const bool is_third = measuring.method == metrics::Method::third;
+  figures.has_earlier_rules = measuring.of_programs && measuring.method < metrics::Method::present;
+  // Paused nodes resumed in another order, so that the others sent fewer messages.
+  if (measuring.pauses_live && !measuring.of_programs && measuring.method < metrics::Method::present) {
+    figures.sent.clear();
+    std::erase_if(figures.facts, [](const auto& fact) { return is_about(fact.first, {"messages"}); });
+    figures.has_earlier_method = true;
+  }
+  if (measuring.method >= metrics::Method::fourth || (is_third && !measuring.of_programs)) return;
+  if (measuring.of_programs) {
+    figures = {.seed = figures.seed,
+               .nodes = figures.nodes,
+               .versions = figures.versions,
+               .committed = figures.committed,
+               .acknowledged = is_third ? figures.acknowledged : Samples::Row(),
+               .facts = figures.facts,
+               .named = is_third ? figures.named : decltype(figures.named)(),
+               .paired = false,
+               .has_commits = !is_third || !measuring.kills,
+               .has_earlier_rules = true};
+    std::erase_if(figures.facts, [&](const auto& fact) {
+      return is_third ? is_about(fact.first, {"commit", "coverage", "recovery", "messages"}) ||
+                            (measuring.kills && is_about(fact.first, {"lost"}))
+                      : !is_about(fact.first, {"gone", "missing", "crashes", "lost", "converged"});
+    });
+  } else if (measuring.kills || measuring.loses) {
+    figures.reached.clear();
+    std::erase_if(figures.facts, [](const auto& fact) { return is_about(fact.first, {"coverage"}); });
+  }
+  figures.has_earlier_method = true;
+}
+
+void leave_out_redefined(const Samples& before, const metrics::Programs& now, std::vector<Metric>& metrics) {
+  std::set<std::string, std::less<>> subjects = now.redefined;
+  for (const metrics::Finding& finding : now.findings) {
+    const std::optional<std::string>& former = finding.former_signature;
+    // If the baseline could have shown the finding and did not, the program has changed.
+    if (!former || (!former->empty() && before.findings && !before.findings->contains(*former))) continue;
+    subjects.insert({checks::signature_of(finding), *former, finding.figure});
+  }
+  const std::array of_data = {checks::kMissing,     checks::kGone,   checks::kDiverged, checks::kOrphans,
+                              checks::kUndelivered, checks::kBehind, checks::kUnsynced};
+  const bool has_other_data =
+      std::ranges::any_of(of_data, [&](std::string_view figure) { return subjects.contains(figure); });
+  if (has_other_data) {
+    for (const std::string_view figure : of_data) subjects.emplace(figure);
+    subjects.emplace(checks::kDataRecovery);
+  }
+  for (Metric& metric : metrics) {
+    const bool is_of_commits = metric.figure == nullptr && metric.kind != Kind::signature &&
+                               !metric.is_traffic() && metric.subject != "acknowledged";
+    const bool is_redefined =
+        subjects.contains(metric.subject) || (has_other_data && is_of_commits) ||
+        (metric.kind == Kind::bound && metric.figure != nullptr && subjects.contains(metric.figure->name));
+    if (!is_redefined || metric.alarm == Reason::storm) continue;
+    metric.gap = Reason::other_method;
+    metric.alarm.reset();
+  }
+  // Nothing can have got worse in a count of 0, so its lack in the baseline is not worth a word.
+  std::erase_if(metrics,
+                [](const Metric& each) { return each.subject == checks::kNotRefilled && each.now == 0; });
+}
+
+}  // namespace hearsay::regression

@@ -1,0 +1,27 @@
+#pragma once
+
+// Which figures of an earlier release can be compared with today's.
+
+#include "metrics/method.hpp"
+#include "regression/metrics.hpp"
+#include "regression/samples.hpp"
+
+namespace hearsay::regression {
+
+/// How figures were measured.
+struct Measuring {
+  metrics::Method method;
+  bool of_programs;          ///< nodes ran the user's own program
+  bool kills;                ///< a fault took nodes down
+  bool loses;                ///< a version was lost, so nodes may have learned it after its deadline
+  bool pauses_live = false;  ///< a fault paused built-in nodes that use HTTP
+};
+
+/// Removes the rows that had another meaning than today.
+void keep_comparable(Samples& figures, const Measuring& measuring);
+
+/// `before` has the rules of release 0.10. This marks the metrics as not compared to which these rules would
+/// have given other values in the new runs.
+void leave_out_redefined(const Samples& before, const metrics::Programs& now, std::vector<Metric>& metrics);
+
+}  // namespace hearsay::regression

@@ -1,0 +1,285 @@
+#include "regression/samples.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+#include <numeric>
+#include <set>
+
+#include "base/check.hpp"
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
+#include "checks/signature.hpp"
+#include "checks/traffic_count.hpp"
+#include "checks/traffic_parts.hpp"
+#include "metrics/loss.hpp"
+#include "regression/amounts.hpp"
+#include "verdict/demand.hpp"
+#include "verdict/doubt.hpp"
+#include "verdict/during.hpp"
+
+namespace hearsay::regression {
+namespace {
+
+using verdict::Verdict;
+using Row = Samples::Row;
+
+/// The times within which expectations demand commits, as in `commit_latency.pNN <= …`.
+std::vector<Duration> judged_bounds(const scenario::Scenario& scenario) {
+  std::vector<Duration> bounds;
+  for (const scenario::Expectation& expectation : scenario.expectations) {
+    const verdict::Condition& condition = expectation.condition;
+    if (condition.quantile == 0 && !condition.within) continue;
+    if (const verdict::Goal goal = verdict::goal_of(condition); goal.at_least) bounds.push_back(goal.within);
+  }
+  return bounds;
+}
+
+Row count_by_run(const metrics::Outcome& outcome,
+                 const std::function<std::uint64_t(const metrics::VersionRecord&)>& count) {
+  Row row(outcome.runs);
+  for (const metrics::VersionRecord& version : outcome.versions) row.at(version.run) += count(version);
+  return row;
+}
+
+/// Counts a good result as 1 for each version. An outcome has no records of versions that no node
+/// acknowledged. They are not judged, so they count as good.
+Row count_good(const scenario::Scenario& scenario, const metrics::Outcome& outcome, std::uint64_t most,
+               const std::function<std::uint64_t(const metrics::VersionRecord&)>& good) {
+  Row row = count_by_run(outcome, good);
+  const Row records = count_by_run(outcome, [](const auto&) { return 1; });
+  for (std::size_t run = 0; run < row.size(); ++run)
+    row[run] += most * (scenario.publish.versions - std::min(scenario.publish.versions, records[run]));
+  return row;
+}
+
+Row committed_by(const scenario::Scenario& scenario, const metrics::Outcome& outcome, Duration time) {
+  return count_good(scenario, outcome, 1,
+                    [=](const auto& version) { return version.latency() <= time ? 1U : 0U; });
+}
+
+/// Messages of each run. For built-in nodes, only the total is exact: a message may tell several versions, or
+/// none. So it is divided in proportion to the versions that were told.
+Row sent_by_run(const metrics::Outcome& outcome) {
+  if (outcome.programs && outcome.programs->tally_of(metrics::kSentMessages)) {
+    Row exact;
+    for (const metrics::Tallies& run : outcome.programs->figures)
+      exact.push_back(static_cast<std::uint64_t>(run.find(metrics::kSentMessages)->second.sum));
+    return exact;
+  }
+  Row row = count_by_run(outcome, [](const auto& version) { return version.sent; });
+  std::uint64_t told = std::accumulate(row.begin(), row.end(), std::uint64_t{0});
+  if (told == 0) {
+    row.assign(row.size(), 1);
+    told = row.size();
+  }
+  std::uint64_t sent = outcome.messages.sent;
+  for (const metrics::VersionRecord& version : outcome.foreign) sent -= std::min(sent, version.sent);
+  const double messages = static_cast<double>(sent) / static_cast<double>(told);
+  for (std::uint64_t& run : row)
+    run = static_cast<std::uint64_t>(std::llround(messages * static_cast<double>(run)));
+  return row;
+}
+
+/// A time that was broken off counts with its lower bound. So does an endless one in a run that did not wait
+/// in full. A figure that no run has observed gets no row, unless it `is_needed`.
+void add_row_of(const checks::Figure& figure, const metrics::Programs& programs, Samples& samples,
+                bool is_needed = false) {
+  Row row(samples.runs(), kNotJudged);
+  bool is_observed = false;
+  std::size_t lower_bounds = 0;
+  for (std::size_t run = 0; run < std::min(row.size(), programs.figures.size()); ++run) {
+    const metrics::Tallies& tallies = programs.figures[run];
+    const auto found = tallies.find(figure.name);
+    if (found == tallies.end() || found->second.count + found->second.censored == 0) continue;
+    const metrics::Tally& tally = found->second;
+    is_observed |= tally.count > 0;
+    std::int64_t value = tally.count > 0 ? checks::value_of(figure, tally) : tally.greatest_censored;
+    const auto shortened = value == kNever ? tallies.find(checks::kShortenedWait) : tallies.end();
+    if (shortened != tallies.end()) value = shortened->second.greatest;
+    lower_bounds += tally.count == 0 || shortened != tallies.end() ? 1U : 0U;
+    row[run] = static_cast<std::uint64_t>(value);
+  }
+  if (!is_observed && !(is_needed && lower_bounds > 0)) return;
+  samples.named.emplace(figure.name, std::move(row));
+  if (lower_bounds > 0) samples.lower_bounds.emplace(figure.name, lower_bounds);
+}
+
+/// A run without a part of the traffic has 0 of it.
+void add_traffic_parts(const metrics::Programs& programs, Samples& samples) {
+  for (std::size_t run = 0; run < std::min(samples.runs(), programs.figures.size()); ++run)
+    for (const auto& [name, tally] : programs.figures[run])
+      if (name.starts_with(checks::kTrafficPart) || name == checks::kIdlePackets)
+        samples.named.try_emplace(name, samples.runs()).first->second[run] =
+            static_cast<std::uint64_t>(tally.sum);
+}
+
+void add_results(const metrics::Outcome& outcome, Samples& samples) {
+  if (!outcome.programs) return;
+  for (const checks::Figure* figure : checks::figures()) {
+    add_row_of(*figure, *outcome.programs, samples);
+    if (figure->is_traffic) add_row_of({.name = figure->per, .meaning = ""}, *outcome.programs, samples);
+    if (figure->is_traffic)
+      for (const std::string& name : checks::BurstTallies(figure->name).all())
+        add_row_of({.name = name, .meaning = ""}, *outcome.programs, samples);
+    add_row_of({.name = figure->net, .meaning = "", .total = figure->total}, *outcome.programs, samples);
+  }
+  add_traffic_parts(*outcome.programs, samples);
+  std::map<std::string, Row>& findings = samples.findings.emplace();
+  // An endless exchange only restates the traffic, which has its own metrics.
+  for (const metrics::Finding& finding : outcome.programs->findings)
+    if (const checks::Figure* const figure = checks::figure_named(finding.figure);
+        figure == nullptr ? finding.flaw.kind != checks::kEndlessExchange.kind
+                          : figure->counts_findings() || figure->name == checks::kWaived)
+      findings.try_emplace(checks::signature_of(finding), samples.runs()).first->second.at(finding.run) = 1;
+  samples.slowest.assign(samples.runs(), 0);
+  for (const metrics::VersionRecord& version : outcome.versions)
+    if (std::uint64_t& slowest = samples.slowest.at(version.run); version.latency() != kNever)
+      slowest = std::max(slowest, static_cast<std::uint64_t>(version.latency()));
+}
+
+std::map<std::string, std::uint64_t> count_signatures(const metrics::Programs& found) {
+  std::map<std::string, std::set<std::uint32_t>> runs;
+  for (const metrics::Finding& finding : found.findings)
+    if (needs_no_statistics(finding)) runs[checks::signature_of(finding)].insert(finding.run);
+  std::map<std::string, std::uint64_t> counts;
+  for (const auto& [signature, own] : runs) counts[signature] = own.size();
+  return counts;
+}
+
+/// The fractions are rounded up, so that a rate at its bound still meets it.
+void add_rate(const scenario::Expectation& rate, const scenario::Scenario& scenario,
+              const metrics::Outcome& outcome, Samples& samples) {
+  const verdict::Goal goal = verdict::goal_of(rate.condition);
+  if (rate.during.empty() && goal.at_least) return;
+  const metrics::Outcome part =
+      rate.during.empty() ? outcome : verdict::part_during(rate.during, scenario, outcome).outcome;
+  const Row all = count_by_run(part, [](const auto&) { return 1; });
+  Row good = count_by_run(part, [&](const auto& version) {
+    return (version.latency() <= goal.within) == goal.at_least ? kWholeRate : 0;
+  });
+  for (std::size_t run = 0; run < all.size(); ++run)
+    good[run] = all[run] == 0 ? kNotJudged : (good[run] + all[run] - 1) / all[run];
+  samples.rates[text_of(rate.that, rate.during)] = std::move(good);
+}
+
+/// `held`: the least verdict that counts as an expectation that holds.
+Samples all_but_pace(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
+                     Verdict held = Verdict::pass) {
+  HEARSAY_CHECK(!outcome.interrupted, "only whole runs are compared");
+  Samples samples{.seed = outcome.seed, .nodes = outcome.nodes, .versions = scenario.publish.versions};
+  samples.committed = committed_by(scenario, outcome, kNever - 1);
+  samples.reached = count_good(scenario, outcome, outcome.nodes, [&](const auto& version) {
+    return std::llround(metrics::share_holding(version) * outcome.nodes);
+  });
+  samples.learned = count_by_run(outcome, [](const auto& version) { return version.learnings; });
+  samples.sent = sent_by_run(outcome);
+  if (outcome.programs) samples.acknowledged = count_by_run(outcome, [](const auto&) { return 1; });
+  add_results(outcome, samples);
+  for (const scenario::Expectation& each : scenario.expectations)
+    if (each.condition.is_rate()) add_rate(each, scenario, outcome, samples);
+  for (const Duration bound : judged_bounds(scenario))
+    samples.within[bound] = committed_by(scenario, outcome, bound);
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
+    const scenario::Expectation& each = scenario.expectations[i];
+    const bool may_be_skipped = each.severity == scenario::Severity::warn;
+    if (const auto row =
+            verdict::runs_that_hold(scenario, i, outcome, may_be_skipped ? Verdict::inconclusive : held))
+      samples.facts[text_of(each.that, each.during)] = *row;
+  }
+  return samples;
+}
+
+/// Raises each count of `now` that is below `before`, as far as the slack allows: up to that of `best`.
+void forgive_slack(const Samples& before, const Samples& best, Samples& now) {
+  const auto raise = [](const Row& was, const Row& most, Row& is) {
+    for (std::size_t run = 0; run < std::min(was.size(), is.size()); ++run)
+      is[run] = std::max(is[run], std::min(was[run], most[run]));
+  };
+  raise(before.committed, best.committed, now.committed);
+  raise(before.reached, best.reached, now.reached);
+  for (auto& [time, row] : now.within)
+    if (before.within.contains(time)) raise(before.within.at(time), best.within.at(time), row);
+  for (auto& [today, row] : now.facts)
+    if (const Row* const was = row_of_expectation(before.facts, today))
+      raise(*was, best.facts.at(today), row);
+  for (auto& [today, row] : now.rates)
+    if (const Row* const was = row_of_expectation(before.rates, today))
+      raise(*was, best.rates.at(today), row);
+}
+
+}  // namespace
+
+Samples samples_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
+  Samples samples = all_but_pace(scenario, outcome);
+  const metrics::Summary summary = metrics::summarize(outcome);
+  for (const auto& [name, share] : kPace)
+    if (const auto latency = metrics::latency(summary, share))
+      samples.pace[name] = {*latency, committed_by(scenario, outcome, *latency)};
+  if (outcome.programs) samples.signatures = count_signatures(*outcome.programs);
+  return samples;
+}
+
+Samples samples_after(const Samples& before, const scenario::Scenario& scenario,
+                      const metrics::Outcome& outcome, Verdict held, Duration slack) {
+  Samples samples = all_but_pace(scenario, outcome, held);
+  for (const checks::Figure* figure : checks::figures())
+    if (const std::string name(figure->name);
+        outcome.programs && before.named.contains(name) && !samples.named.contains(name))
+      add_row_of(*figure, *outcome.programs, samples, true);
+  if (slack > 0)
+    forgive_slack(before, all_but_pace(scenario, verdict::at_best(outcome), Verdict::inconclusive), samples);
+  const metrics::Summary summary = metrics::summarize(outcome);
+  for (const auto& [name, share] : kPace) {
+    const auto pace = before.pace.find(name);
+    const Duration latency = metrics::latency(summary, share).value_or(kNever);
+    samples.pace[name] = {latency};
+    if (pace == before.pace.end()) continue;
+    const Duration was = pace->second.latency;
+    const auto within_or_as_before = [&](Duration time) {
+      return count_good(scenario, outcome, 1, [&](const metrics::VersionRecord& version) {
+        return version.latency() <= time || (slack > 0 && version.earliest <= version.published + was) ? 1U
+                                                                                                       : 0U;
+      });
+    };
+    const auto allowed = static_cast<Duration>(kLatencyThatMatters * static_cast<double>(was));
+    const auto sooner = static_cast<Duration>(static_cast<double>(was) / kLatencyThatMatters);
+    samples.pace[name] = {latency, within_or_as_before(allowed),
+                          committed_by(scenario, outcome, std::min(sooner, was - slack)),
+                          within_or_as_before(kSeveralTimes * was)};
+  }
+  return samples;
+}
+
+bool has_only_slack(const metrics::Outcome& outcome) {
+  return outcome.clock && verdict::interference(outcome).empty();
+}
+
+/// The figure `crashes` also counts nodes that are only late to answer.
+bool needs_no_statistics(const metrics::Finding& finding) {
+  if (finding.figure == checks::kCrashes)
+    return finding.ending || finding.flaw.kind == checks::kHang.kind ||
+           finding.flaw.kind == checks::kDeadlock.kind;
+  return finding.figure == checks::kReports || finding.figure == checks::kForbidden ||
+         finding.figure == checks::kViolations;
+}
+
+std::string text_of(const std::string& that, const std::string& during) {
+  return that + (during.empty() ? "" : " during " + during);
+}
+
+bool same_expectation(const std::string& one, const std::string& other) {
+  const auto without_spaces = [](std::string text) {
+    std::erase(text, ' ');
+    return text;
+  };
+  return without_spaces(one) == without_spaces(other);
+}
+
+const Row* row_of_expectation(const std::map<std::string, Row>& rows, const std::string& text) {
+  const auto found =
+      std::ranges::find_if(rows, [&](const auto& each) { return same_expectation(each.first, text); });
+  return found == rows.end() ? nullptr : &found->second;
+}
+
+}  // namespace hearsay::regression

@@ -1,0 +1,59 @@
+#pragma once
+
+// The test for programs. Any change to a program gives a seed another run, so the sides are two groups.
+//
+// Each value of the baseline is a threshold. Fisher's exact test compares the old runs above it with the new
+// runs that exceed it by the margin. The least of these p-values is a score, and not a rate of false alarms.
+// `hearsay-study programs` measures the rates that its limits give.
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+#include "regression/metrics.hpp"
+
+namespace hearsay::regression {
+
+/// A scenario of programs takes so many parts of the error of a command, however many metrics it has.
+inline constexpr std::size_t kPartsOfProgram = 10;
+
+/// The runs of the first look, and of the last one.
+inline constexpr std::uint32_t kFirstRuns = 50;
+inline constexpr std::uint32_t kMostRuns = 200;
+
+/// Returns the least p-value over all thresholds. A new run must exceed a threshold by the factor `margin`.
+double score_of(Values before, Values now, double margin = 1);
+
+class UnpairedTest {
+ public:
+  /// `error` is one part of the command's error. Both sides have at least `runs`.
+  UnpairedTest(double error, std::size_t runs);
+
+  /// Traffic may grow by the factor `excused`, unless that is 0. With `repeats_seeds`, an unchanged program
+  /// repeats the old runs.
+  Evidence weigh(const Metric& metric, double excused, bool repeats_seeds) const;
+
+  /// A change that makes this share of the runs worse than all earlier ones is no pass in 19 of 20 commands.
+  /// The pairs have the runs of both sides at the first look, and at the last one.
+  using Runs = std::pair<std::size_t, std::size_t>;
+  double visible_share(Runs first, Runs last) const;
+
+ private:
+  Strength loss_in(const Values& before, const Values& now, double margin) const;
+
+  double fails_;
+  double doubts_;
+  double doubts_outliers_;
+  double suspects_;
+};
+
+/// Returns the runs to advise if so many have not decided.
+inline std::uint64_t more_runs_than(std::uint64_t runs) {
+  return runs < kFirstRuns / 3 ? kFirstRuns : std::max<std::uint64_t>(kMostRuns, 4 * runs);
+}
+
+/// Returns how many runs the budget of a command pays for, from kFirstRuns to kMostRuns. `work` counts the
+/// steps of one run of each scenario or row.
+std::uint32_t affordable_runs(std::uint64_t work);
+
+}  // namespace hearsay::regression

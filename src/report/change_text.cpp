@@ -1,0 +1,272 @@
+#include "report/change_text.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <tuple>
+
+#include "base/rounded.hpp"
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using regression::Change;
+using regression::Reason;
+using regression::Status;
+using MetricKind = regression::Kind;
+
+/// The names of a metric that no check measures.
+struct MetricName {
+  std::string_view subject;
+  std::string_view name;
+  std::string_view plain = name;
+};
+
+const MetricName* metric_name_of(const std::string& subject) {
+  static constexpr std::array kNames = {MetricName{"commit_rate", "commit rate"},
+                                        MetricName{"coverage", "nodes reached"},
+                                        MetricName{"messages.sent", "messages a run", "messages per run"},
+                                        MetricName{"commit_latency.p50", "p50 latency"},
+                                        MetricName{"commit_latency.p90", "p90 latency"},
+                                        MetricName{"commit_latency.p99", "p99 latency"},
+                                        MetricName{"commit_latency.max", "max latency", "slowest commit"}};
+  const auto* const found = std::ranges::find(kNames, subject, &MetricName::subject);
+  return found == kNames.end() ? nullptr : found;
+}
+
+std::string plain_subject(const std::string& subject) {
+  if (const MetricName* const names = metric_name_of(subject)) return std::string(names->plain);
+  const checks::Figure* const figure = checks::figure_named(subject);
+  if (figure == nullptr) return subject;
+  return figure->counts_findings() ? subject + " per run" : std::string(figure->plain);
+}
+
+/// Returns the name in JSON, and the explanation.
+std::pair<std::string_view, std::string_view> words_of_reason(Reason reason) {
+  switch (reason) {
+    case Reason::bound_holds:
+      return {"bound_holds", "the bound holds"};
+    case Reason::significant:
+      return {"significant", "the change is statistically significant"};
+    case Reason::gain:
+      return {"gain", "there is a gain in "};
+    case Reason::no_baseline_value:
+      return {"no_baseline_value", "the baseline has no such value"};
+    case Reason::no_value_now:
+      return {"no_value_now", "the new runs have no such value"};
+    case Reason::other_method:
+      return {"other_method", "the earlier release measured otherwise or not at all"};
+    case Reason::lost_before:
+      return {"lost_before", "the baseline lost too many versions"};
+    case Reason::crashes:
+      return {"crashes", "all runs of one side crash, which changes times and traffic"};
+    case Reason::other_load:
+      return {"other_load", "the load or the faults on nodes have changed"};
+    case Reason::counted_as_packets:
+      return {"counted_as_packets", "the traffic of servers is compared as packets and bytes"};
+    case Reason::needs_runs:
+      return {"needs_runs", "the change is not statistically significant yet"};
+    case Reason::inexact:
+      return {"inexact", "inexact times may explain the change"};
+    case Reason::cut_short:
+      return {"cut_short", "the scenario got no further runs"};
+    case Reason::new_failure:
+      return {"new_failure", "no run of the baseline has this failure"};
+    case Reason::no_longer_holds:
+      return {"no_longer_holds", "it held before the change"};
+    case Reason::new_bug:
+      return {"new_bug", "one run proves this failure, and the baseline does not have it"};
+    case Reason::new_expectation:
+      return {"new_expectation", "it is new and does not hold"};
+    case Reason::no_longer_measured:
+      return {"no_longer_measured", "the baseline measured it, and no new run does"};
+    case Reason::timer_phase:
+      return {"timer_phase", "a slow timer may only have another phase"};
+    case Reason::short_pause:
+      return {"short_pause", "the failure detector sits out short pauses"};
+    case Reason::slower_start:
+      return {"slower_start", "nodes take longer to start"};
+    case Reason::same_program:
+      return {"same_program", "the failing node runs the same program on both sides"};
+    case Reason::ended_by_storm:
+      return {"ended_by_storm", "a traffic storm has ended the runs"};
+    case Reason::waived:
+      return {"waived", "an invariant is violated, but the faults waive it"};
+    case Reason::storm:
+      return {"storm", "a run has sent 30 times as much as the baseline's busiest run"};
+    case Reason::no_evidence:
+      break;
+  }
+  return {"no_evidence", "the runs show no change beyond the margin"};
+}
+
+/// Returns what the baseline met, and the worst run does not. It is empty if the scenario says that already.
+std::string expectation_of_baseline(const Change& change) {
+  const checks::Figure* const figure = change.figure;
+  if (change.reason == Reason::storm || change.kind == MetricKind::bound) return "";
+  if (change.kind == MetricKind::signature)
+    return figure != nullptr && figure->counts_findings() &&
+                   (figure->zero == checks::Figure::Zero::wished || figure->is_loss)
+               ? figure->expectation()
+               : "";
+  if (!change.has_values() || change.before >= static_cast<double>(kNever)) return "";
+  const bool has_bound = change.bound < static_cast<double>(kNever);
+  if (change.kind == MetricKind::time || change.kind == MetricKind::latency) {
+    const auto time = static_cast<Duration>(has_bound ? change.bound : change.before);
+    return fmt::format("{} <= {}", change.subject,
+                       format_duration(has_bound ? (time + kMillisecond - 1) / kMillisecond * kMillisecond
+                                                 : rounded_span(time)));
+  }
+  if (change.subject == "acknowledged")
+    return fmt::format("{} <= {:.1f}%", checks::kRefused, 100 * (1 - change.before));
+  if (change.kind == MetricKind::rate)
+    return fmt::format("{} >= {:.1f}%", change.subject, std::min(100 * change.before, 99.9));
+  if (figure != nullptr && figure->unit == checks::Figure::Unit::share) return "";
+  return fmt::format("{} <= {}", change.subject,
+                     static_cast<std::uint64_t>(has_bound ? change.bound : change.before));
+}
+
+}  // namespace
+
+std::string name(const Change& change) {
+  if (change.kind == MetricKind::signature) return "runs with " + change.subject;
+  if (const MetricName* const names = metric_name_of(change.subject)) return std::string(names->name);
+  if (const checks::Figure* figure = checks::figure_named(change.subject); figure != nullptr)
+    return std::string(figure->label.empty() ? figure->name : figure->label) +
+           (change.kind == MetricKind::count ? " a run" : "");
+  return change.subject;
+}
+
+std::string plain_name(const Change& change, bool has_key) {
+  if (change.kind == MetricKind::signature || change.kind == MetricKind::bound) return name(change);
+  constexpr std::array kStatistics = {"", ", p90 of the runs", ", worst run"};
+  const checks::Figure* const figure = checks::figure_named(change.subject);
+  return plain_subject(change.subject) +
+         (!has_key || figure == nullptr || figure->counts_findings() ? "" : " (" + change.subject + ')') +
+         kStatistics.at(static_cast<std::size_t>(change.statistic));
+}
+
+std::string shown_value(const Change& change, double value) {
+  if (std::isnan(value)) return "-";
+  if (change.kind == MetricKind::count || change.kind == MetricKind::messages) return rounded_number(value);
+  if (change.kind != MetricKind::latency && change.kind != MetricKind::time) return rounded_share(value);
+  if (value < static_cast<double>(kNever)) return rounded_duration(static_cast<Duration>(value));
+  if (change.kind != MetricKind::latency) return "never";
+  return change.is_of_program ? "late or lost" : "lost";
+}
+
+std::string shown_new_value(const Change& change) {
+  return (change.is_lower_bound && change.now < static_cast<double>(kNever) ? ">" : "") +
+         shown_value(change, change.now);
+}
+
+std::string command_for(const Change& change, const std::string& show) {
+  std::string command = show;
+  const std::string that = expectation_of_baseline(change);
+  if (!that.empty()) command += " --set " + shell_word("expect.that=" + that);
+  const bool is_rate = change.kind == MetricKind::latency || change.subject.starts_with("commit_");
+  if (is_rate) command += " --set run.bounds=measured";
+  return fmt::format("{} --seed {}", command, change.seeds.front());
+}
+
+std::string size_of(const Change& change) {
+  if (!change.has_values() || change.is_lower_bound) return "";
+  if (change.kind == MetricKind::rate || change.kind == MetricKind::bound ||
+      change.kind == MetricKind::signature)
+    return fmt::format("{:+.2f} pt", 100 * (change.now - change.before));
+  constexpr double kTooManyTimes = 1000;
+  constexpr double kManyTimes = 11;
+  if (change.before <= change.now / kTooManyTimes ||
+      std::max(change.before, change.now) >= static_cast<double>(kNever))
+    return "";
+  const double factor = change.now / change.before;
+  return factor >= kManyTimes ? fmt::format("{}×", std::llround(factor))
+                              : fmt::format("{:+}%", std::llround(100 * (factor - 1)));
+}
+
+std::string change_text(const Change& change) {
+  if (change.reason == Reason::new_expectation) return change.subject + " is new and does not hold";
+  if (change.reason == Reason::no_longer_measured) return change.subject + " is no longer checked";
+  if (change.reason == Reason::new_bug)
+    return fmt::format("a new failure in {}: {}",
+                       shown_count(static_cast<std::uint64_t>(
+                                       std::llround(change.now * static_cast<double>(change.runs_now))),
+                                   "run"),
+                       change.subject);
+  return fmt::format("{}: {} before, {} now", plain_name(change), shown_value(change, change.before),
+                     shown_new_value(change));
+}
+
+std::string_view to_string(Status status) {
+  constexpr std::array kNames = {"same", "better", "excused", "not compared", "undecided", "worse"};
+  return kNames.at(static_cast<std::size_t>(status));
+}
+
+std::string_view to_string(Reason reason) { return words_of_reason(reason).first; }
+
+std::string explanation_of(const Change& change) {
+  return std::string(words_of_reason(change.reason).second) + plain_subject(change.excused_by) +
+         (change.excused_in.empty() ? "" : " in " + quote(change.excused_in));
+}
+
+std::string worst_runs(const Change& change) {
+  return fmt::format("The worst {} {}", change.seeds.size() == 1 ? "run has the seed" : "runs have the seeds",
+                     fmt::join(change.seeds, ", "));
+}
+
+const Change* most_telling(const std::vector<Change>& changes) {
+  // A run that crashes, or breaks an expectation, says more than a slow one.
+  const auto weight = [](const Change& each) {
+    return std::tuple(
+        each.status, each.reason == Reason::new_bug,
+        each.kind == MetricKind::rate || each.kind == MetricKind::bound || each.kind == MetricKind::signature,
+        each.evidence.is_outsized);
+  };
+  const auto most = std::ranges::max_element(changes, {}, weight);
+  return most != changes.end() && most->status >= Status::undecided ? &*most : nullptr;
+}
+
+bool is_restated(const Change& change, const std::vector<Change>& all) {
+  const checks::Figure* const figure = change.figure;
+  if (figure == nullptr || change.kind == MetricKind::signature ||
+      (change.kind == MetricKind::bound && change.subject != figure->expectation()))
+    return false;
+  return std::ranges::any_of(all, [&](const Change& other) {
+    // A fixed signature has no finding that could name its check.
+    const bool is_fix =
+        change.status == Status::better && other.kind == MetricKind::signature && figure->counts_findings();
+    const bool says_more = other.kind == MetricKind::signature ||
+                           (change.kind == MetricKind::bound && other.kind != MetricKind::bound);
+    return (other.figure == figure || is_fix) && says_more &&
+           (other.status == change.status || (change.is_undecided() && other.is_worse()));
+  });
+}
+
+std::vector<std::string> sentences_on(Status status, const std::vector<Change>& changes) {
+  std::map<std::string, std::vector<std::string>> by_reason;
+  for (const Change& each : changes)
+    if (each.status == status && each.reason != Reason::counted_as_packets && !is_restated(each, changes))
+      by_reason[explanation_of(each)].push_back(status == Status::excused ? change_text(each)
+                                                : each.kind == MetricKind::signature
+                                                    ? name(each)
+                                                    : plain_subject(each.subject));
+  if (const auto of_storm = by_reason.find(std::string(words_of_reason(Reason::ended_by_storm).second));
+      of_storm != by_reason.end())
+    of_storm->second = {"all other metrics"};
+  std::vector<std::string> all;
+  all.reserve(by_reason.size());
+  for (const auto& [why, metrics] : by_reason)
+    all.push_back(fmt::format("{}, since {}: {}", to_string(status), why,
+                              fmt::join(metrics, status == Status::excused ? "; " : ", ")));
+  return all;
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,251 @@
+#include "report/choice.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <map>
+#include <utility>
+
+#include "base/rounded.hpp"
+#include "base/shown.hpp"
+#include "base/unicode.hpp"
+#include "regression/scenario_keys.hpp"
+#include "report/bounds.hpp"
+#include "report/comparison_cells.hpp"
+
+namespace hearsay::report {
+namespace {
+
+/// Costs that differ by less than this factor are equal.
+constexpr double kEqualCost = 1.01;
+
+BoundsFit fit_of(const Result& result) {
+  const verdict::Judgement& judgement = result.judgement;
+  BoundsFit fit = judgement.reasons.empty() && judgement.bugs.empty() ? BoundsFit::met : BoundsFit::unknown;
+  for (std::size_t i = 0; i < judgement.expectations.size(); ++i) {
+    const verdict::Judged& judged = judgement.expectations[i];
+    if (judged.severity != scenario::Severity::fail || judged.verdict == verdict::Verdict::pass) continue;
+    if (judged.verdict == verdict::Verdict::fail) return BoundsFit::missed;
+    const scenario::Condition& condition = result.scenario.expectations[i].condition;
+    const std::optional<double> value = judged_value(result, i);
+    fit = std::min(fit, !value                    ? BoundsFit::unknown
+                        : condition.holds(*value) ? BoundsFit::likely_met
+                                                  : BoundsFit::likely_missed);
+  }
+  return fit;
+}
+
+std::vector<Setting> values_of_row(const Row& row, bool are_settings) {
+  std::vector<Setting> values = row.settings;
+  std::erase_if(values, [&](const Setting& each) { return is_setting_key(each.key) != are_settings; });
+  return values;
+}
+
+/// Files compete with each other only if they have the same nodes, faults and expectations.
+bool have_same_conditions(const Row& one, const Row& other) {
+  const scenario::Scenario& first = one.result.scenario;
+  const scenario::Scenario& second = other.result.scenario;
+  return values_of_row(one, false) == values_of_row(other, false) &&
+         (first.file == second.file || (first.cluster.nodes == second.cluster.nodes &&
+                                        regression::rules_of(first) == regression::rules_of(second)));
+}
+
+class Chooser {
+ public:
+  explicit Chooser(const Comparison& comparison) : comparison_(comparison), rows_(comparison.rows) {}
+
+  Choice choose() && {
+    for (std::size_t row = 0; row < rows_.size(); ++row) {
+      choice_.rows.push_back({fit_of(rows_[row].result)});
+      costs_.push_back(cost_of(rows_[row]));
+      auto group = std::ranges::find_if(
+          groups_, [&](const Rivals& each) { return have_same_conditions(rows_[each.front()], rows_[row]); });
+      (group == groups_.end() ? groups_.emplace_back() : *group).push_back(row);
+    }
+    describe_reaches();
+    std::erase_if(groups_, [](const Rivals& group) { return group.size() < 2; });
+    std::ranges::stable_sort(groups_, {},
+                             [this](const Rivals& group) { return harshness_of(group.front()); });
+    for (const Rivals& group : groups_) choose_among(group);
+    if (groups_.empty() || !choice_.headline.empty()) return std::move(choice_);
+    const bool is_sure =
+        std::ranges::all_of(choice_.rows, [](const RowChoice& row) { return row.fit == BoundsFit::missed; });
+    choice_.headline = is_sure ? "No setting meets all bounds" : "No setting was seen to meet all bounds";
+    choice_.of_headline = choice_.sentences.front();
+    return std::move(choice_);
+  }
+
+ private:
+  using Rivals = std::vector<std::size_t>;
+
+  BoundsFit fit(std::size_t row) const { return choice_.rows[row].fit; }
+
+  std::string setting_of(std::size_t row) const {
+    return printable(name_of_row(comparison_.by_scenario ? scenario_of(comparison_, rows_[row]) : "",
+                                 values_of_row(rows_[row], true)));
+  }
+
+  /// Returns the rows with this fit that cost least, the cheapest first.
+  Rivals cheapest_with(BoundsFit wanted, Rivals rows) const {
+    std::erase_if(rows, [&](std::size_t row) { return fit(row) != wanted || !costs_[row]; });
+    std::ranges::stable_sort(rows, {}, [this](std::size_t row) { return costs_[row]->amount; });
+    if (rows.empty()) return rows;
+    const double limit = kEqualCost * costs_[rows.front()]->amount;
+    std::erase_if(rows, [&](std::size_t row) { return costs_[row]->amount > limit; });
+    return rows;
+  }
+
+  /// Returns "fanout=3, with 303 messages per version".
+  std::string with_cost(const Rivals& equals) const {
+    const RowCost& cost = costs_[equals.front()].value();
+    std::vector<std::string> others;
+    for (std::size_t i = 1; i < equals.size(); ++i) others.push_back(setting_of(equals[i]));
+    return fmt::format(
+        "{}, with {} {}{}", setting_of(equals.front()), rounded_number(cost.amount), cost.unit,
+        others.empty() ? "" : fmt::format(" (the same within 1%: {})", fmt::join(others, "; ")));
+  }
+
+  std::string advice_on_runs(std::size_t row) const {
+    std::uint64_t runs = 0;
+    for (const verdict::Judged& judged : rows_[row].result.judgement.expectations)
+      runs = std::max(runs, judged.runs_to_decide);
+    return runs == 0 ? "These runs do not prove that."
+                     : fmt::format("To prove that, give --repeat {} or more.", runs);
+  }
+
+  /// No number of runs proves a bound that each run must meet.
+  std::string runs_behind(std::size_t row) const {
+    const Result& result = rows_[row].result;
+    const bool has_one = std::ranges::any_of(
+        result.scenario.expectations,
+        [](const scenario::Expectation& each) { return is_stated_bound(each) && !each.condition.is_rate(); });
+    return has_one ? fmt::format(" Its bounds on single runs were tested in {}.",
+                                 shown_count(result.outcome.runs, "run"))
+                   : "";
+  }
+
+  /// Returns the sentence for a group in which no row with a cost meets the bounds.
+  std::string why_none_is_chosen(const Rivals& group, const std::string& place) const {
+    const std::size_t best = std::ranges::max(group, {}, [this](std::size_t row) { return fit(row); });
+    if (fit(best) >= BoundsFit::likely_met) return fmt::format("The rows{} have no cost to compare.", place);
+    std::string text = fmt::format("No setting {} all bounds{}.",
+                                   fit(best) == BoundsFit::missed ? "meets" : "was seen to meet", place);
+    if (fit(best) != BoundsFit::unknown) return text;
+    const verdict::Judgement& judgement = rows_[best].result.judgement;
+    for (const verdict::Judged& judged : judgement.expectations)
+      if (judged.verdict == verdict::Verdict::inconclusive && !judged.obstacle.empty())
+        return fmt::format("{} {} was not checked: {}.", text, printable(judged.that), judged.obstacle);
+    return judgement.reasons.empty() ? text
+                                     : fmt::format("{} {}.", text, capitalized(judgement.reasons.front()));
+  }
+
+  void choose_among(const Rivals& group) {
+    const std::string conditions = printable(name_of_row("", values_of_row(rows_[group.front()], false)));
+    const std::string place = conditions.empty() ? "" : " at " + conditions;
+    const Rivals proven = cheapest_with(BoundsFit::met, group);
+    Rivals likely = cheapest_with(BoundsFit::likely_met, group);
+    if (!proven.empty() && !likely.empty() &&
+        kEqualCost * costs_[likely.front()]->amount >= costs_[proven.front()]->amount)
+      likely.clear();
+    const Rivals& best = proven.empty() ? likely : proven;
+    if (best.empty()) return choice_.sentences.push_back(why_none_is_chosen(group, place));
+    std::string text =
+        fmt::format("The cheapest setting that {}meets all bounds{} is {}.{}",
+                    proven.empty() ? "likely " : "", place, with_cost(best), runs_behind(best.front()));
+    if (!proven.empty() && !likely.empty())
+      text += fmt::format(" A cheaper one that likely meets them is {}.", with_cost(likely));
+    if (!likely.empty()) text += ' ' + advice_on_runs(likely.front());
+    for (const std::size_t row : best) choice_.rows[row].is_cheapest = true;
+    choice_.headline = fmt::format("Cheapest that {}meets the bounds{}: {}", proven.empty() ? "likely " : "",
+                                   place, setting_of(best.front()));
+    choice_.of_headline = choice_.sentences.emplace_back(std::move(text));
+  }
+
+  /// Returns the condition along which a setting may cease to meet the bounds: the loss, or the only one.
+  std::optional<Setting> main_condition(std::size_t row) const {
+    const std::vector<Setting> conditions = values_of_row(rows_[row], false);
+    for (const Setting& each : conditions)
+      if ((conditions.size() == 1 || is_loss_key(each.key, rows_[row].result.scenario)) &&
+          number_of(each.value))
+        return each;
+    return {};
+  }
+
+  double harshness_of(std::size_t row) const {
+    const std::optional<Setting> condition = main_condition(row);
+    return condition ? number_of(condition->value).value() : 0;
+  }
+
+  /// `rows` differ only in their main condition.
+  std::string reach_of(Rivals rows) const {
+    std::ranges::stable_sort(rows, {}, [this](std::size_t row) { return harshness_of(row); });
+    const auto meets = [this](std::size_t row) { return fit(row) >= BoundsFit::likely_met; };
+    std::vector<std::string> met;
+    for (const std::size_t row : rows)
+      if (meets(row))
+        met.push_back(printable(name_of_row("", {main_condition(row).value()})) +
+                      (fit(row) == BoundsFit::met ? "" : " (likely)"));
+    if (met.empty()) return "was not seen to meet the bounds";
+    if (!std::ranges::is_partitioned(rows, meets))
+      return fmt::format("meets the bounds at {}", fmt::join(met, ", "));
+    return "meets the bounds up to " + met.back();
+  }
+
+  void describe_reaches() {
+    std::map<std::string, Rivals> series;
+    std::vector<std::string> names;
+    for (std::size_t row = 0; row < rows_.size(); ++row) {
+      const std::optional<Setting> condition = main_condition(row);
+      if (!condition) continue;
+      std::vector<Setting> others = rows_[row].settings;
+      std::erase(others, *condition);
+      const std::string name =
+          printable(name_of_row(comparison_.by_scenario ? scenario_of(comparison_, rows_[row]) : "", others));
+      if (!series.contains(name)) names.push_back(name);
+      series[name].push_back(row);
+    }
+    for (const std::string& name : names)
+      if (series[name].size() > 1)
+        choice_.reaches.push_back(
+            fmt::format("{} {}.", name.empty() ? "The scenario" : name, reach_of(series[name])));
+  }
+
+  const Comparison& comparison_;
+  const std::vector<Row>& rows_;
+  std::vector<std::optional<RowCost>> costs_;
+  std::vector<Rivals> groups_;
+  Choice choice_;
+};
+
+}  // namespace
+
+std::string_view to_string(BoundsFit fit) {
+  constexpr std::array kWords = {"missed", "likely missed", "unknown", "likely met", "met"};
+  return kWords.at(static_cast<std::size_t>(fit));
+}
+
+bool is_setting_key(const std::string& key) {
+  return key.starts_with("gossip.") || key.starts_with("nodes.") || key == "publish.fanout" ||
+         key == "publish.retry";
+}
+
+std::optional<RowCost> cost_of(const Row& row) {
+  const metrics::Outcome& outcome = row.result.outcome;
+  if (outcome.programs)
+    if (const std::optional<metrics::Tally> bytes = outcome.programs->tally_of(kCostOfServers);
+        bytes && bytes->count > 0)
+      return RowCost{std::round(static_cast<double>(bytes->sum) / static_cast<double>(bytes->count)),
+                     "bytes per run"};
+  if (outcome.versions.empty() || row.result.scenario.programs.server) return {};
+  return RowCost{metrics::summarize(outcome).per_version,
+                 outcome.programs ? "messages per write" : "messages per version"};
+}
+
+Choice choice_of(const Comparison& comparison) {
+  return bounded_metrics(comparison).empty() ? Choice() : Chooser(comparison).choose();
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,56 @@
+#pragma once
+
+// Names and values of the rows of a comparison, which all formats share.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "checks/kinds.hpp"
+#include "report/comparison.hpp"
+#include "report/table.hpp"
+
+namespace hearsay::report {
+
+/// A shorter name for a key: "bad wifi" for "fault.bad wifi.probability".
+std::string short_key(const std::string& key);
+
+/// "a loss of 42%", "gossip.fanout = 4".
+std::string named(const std::string& key, const std::string& value);
+
+/// The number in "30%", "200ms" or "4". Nothing if the value is not a number.
+std::optional<double> number_of(const std::string& value);
+
+/// The name of the row's scenario; its file if another file has a scenario of the same name.
+std::string scenario_of(const Comparison& comparison, const Row& row);
+
+/// The number of runs in which an expectation fails. Warnings and expectations on rates do not count.
+std::uint64_t count_failing_runs(const Result& result);
+bool has_failing_runs(const Comparison& comparison);
+
+/// Explains the columns that need it, one sentence per line.
+std::string legend(bool intervals = true);
+
+/// What the legend of a comparison or a check adds for servers.
+std::string legend_of_servers();
+
+/// Names the rows in which the machine lagged. It is empty if there is none.
+std::string note_on_lag(const Comparison& comparison);
+
+/// Whether the loss and other settings vary.
+bool is_grid_of_losses(const Comparison& comparison);
+
+/// Whether any row has versions.
+bool has_versions(const Comparison& comparison);
+
+/// The figures of checks that some row has, and that tables show.
+std::vector<const checks::Figure*> figures_in(const Comparison& comparison);
+
+/// Nothing if the row lacks the figure.
+std::optional<metrics::Tally> tally_of(const checks::Figure& figure, const Row& row);
+
+/// How the commit rate of a row differs from that of the reference; null: that is not known.
+const regression::Change* commits_of(const Row& row);
+
+}  // namespace hearsay::report

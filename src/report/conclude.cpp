@@ -1,0 +1,152 @@
+// The conclusion of each command that runs scenarios.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "checks/after_load.hpp"
+#include "checks/kinds.hpp"
+#include "report/change_notes.hpp"
+#include "report/check.hpp"
+#include "report/comparison.hpp"
+#include "report/comparison_cells.hpp"
+#include "report/limit.hpp"
+#include "report/result_tables.hpp"
+#include "verdict/unchecked.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using verdict::Verdict;
+using Level = Note::Level;
+
+/// Gathers the verdicts and the notes of the scenarios or rows of a command.
+class Concluding {
+ public:
+  void add(std::string name, const Result& result, Verdict verdict, Notes notes) {
+    verdict_ = std::min(verdict_, verdict);
+    has_bug_ |= !result.judgement.bugs.empty();
+    parts_.push_back({std::move(name), std::move(notes)});
+  }
+
+  Conclusion finish(const std::vector<Missing>& missing, std::string counts, Notes whole = {}) {
+    for (const Missing& each : missing) {
+      verdict_ = std::min(verdict_, Verdict::inconclusive);
+      parts_.push_back({each.name.empty() ? each.scenario.file : each.name,
+                        {{.level = Level::inconclusive,
+                          .text = each.why.empty() ? "not run" : "no result: " + each.why,
+                          .gravity = each.why.empty() ? 0 : 1,
+                          .has_case = true}}});
+    }
+    return {verdict_, std::move(counts), merge_notes(parts_, std::move(whole)), has_bug_};
+  }
+
+ private:
+  std::vector<NotedPart> parts_;
+  Verdict verdict_ = Verdict::pass;
+  bool has_bug_ = false;
+};
+
+/// Says how much a pass could see.
+void add_reach_of_pass(double visible_share, Conclusion& conclusion) {
+  if (conclusion.verdict == Verdict::pass && visible_share > 0)
+    conclusion.notes.push_back(
+        {Level::not_checked,
+         fmt::format("these runs can miss a regression that shows in fewer than {}% of them",
+                     std::ceil(100 * visible_share))});
+}
+
+/// A gate watches servers for longer, but a store may have been filled without one.
+bool lacks_traffic_after_load(const Result& result) {
+  if (!result.outcome.programs || !result.scenario.programs.server ||
+      result.scenario.clients.quiet.value_or(kNever) / 2 >= checks::kTimeAfterLoad)
+    return false;
+  const std::optional<metrics::Tally> time =
+      result.outcome.programs->tally_of(checks::figure_named("bytes_after")->per);
+  return time && time->greatest < checks::kTimeAfterLoad;
+}
+
+/// Rows are meant to differ. So without a gate, only a new failure makes a worse row worth a note.
+Notes notes_of_row(const Row& row, bool has_gate) {
+  Notes notes;
+  std::vector<regression::Change> changes =
+      row.standing ? row.standing->changes : std::vector<regression::Change>();
+  if (!has_gate)
+    std::erase_if(changes,
+                  [](const regression::Change& each) { return each.reason != regression::Reason::new_bug; });
+  add_changes(changes, "the reference", has_gate ? row.show : "", notes);
+  std::ranges::copy_if(notes_of_compared(row.result), std::back_inserter(notes),
+                       [](const Note& note) { return note.topic != kTopicOfModel; });
+  if (has_gate && lacks_traffic_after_load(row.result))
+    notes.push_back({Level::not_checked,
+                     "these runs are too short to compare the traffic after the load. To get it, sweep again "
+                     "with --set clients.watch=30s"});
+  if (!row.has_signatures && row.result.outcome.programs)
+    notes.push_back(
+        {Level::not_checked,
+         "an earlier release stored these results without the signatures of failures, and without the "
+         "reasons for skipped checks. To get them, sweep again with another --store"});
+  return notes;
+}
+
+}  // namespace
+
+Conclusion conclude(const Results& results) {
+  Concluding all;
+  for (const Result& result : results.results) {
+    Notes notes = notes_of(result);
+    for (Note& note : notes) note.topic.clear();  // Scenarios are unrelated, so each keeps its own text.
+    all.add(result.scenario.file, result, result.judgement.verdict, std::move(notes));
+  }
+  const bool is_single = !results.several && results.results.size() == 1;
+  return all.finish(results.missing,
+                    is_single ? counts_in_words(results.results.front()) : counts_in_words(results));
+}
+
+Conclusion conclude(const Checks& checks) {
+  Concluding all;
+  for (const Check& check : checks.all)
+    all.add(check.result.scenario.name, check.result, check.verdict, notes_of(check, checks.is_update));
+  Conclusion conclusion = all.finish(checks.missing, counts_in_words(checks));
+  if (!checks.all.empty())
+    add_reach_of_pass(std::ranges::max_element(checks.all, {}, &Check::visible_share)->visible_share,
+                      conclusion);
+  return conclusion;
+}
+
+Conclusion conclude(const Comparison& comparison) {
+  Concluding all;
+  verdict::Unchecked unchecked;
+  for (const Row& row : comparison.rows) {
+    all.add(name_of_row(comparison.by_scenario ? scenario_of(comparison, row) : "", row.settings), row.result,
+            verdict_on(row), notes_of_row(row, comparison.has_gate));
+    unchecked.add(row.result.scenario);
+  }
+  Notes whole = {{comparison.has_gate ? Level::inconclusive : Level::not_checked, comparison.advice},
+                 {Level::warning, note_on_lag(comparison)},
+                 {Level::warning, unchecked.text()}};
+  if (comparison.is_interrupted)
+    whole.push_back({Level::inconclusive, "interrupted, so the rows have fewer runs than planned"});
+  Conclusion conclusion = all.finish(comparison.missing, counts_in_words(comparison), std::move(whole));
+  if ((!comparison.advice.empty() || comparison.is_interrupted) && conclusion.verdict == Verdict::pass)
+    conclusion.verdict = Verdict::inconclusive;
+  if (!comparison.has_gate) conclusion.verdict.reset();
+  add_reach_of_pass(comparison.visible_share, conclusion);
+  return conclusion;
+}
+
+Conclusion conclude(const Limit& limit) {
+  std::vector<NotedPart> parts;
+  parts.reserve(limit.rows.size());
+  for (const LimitRow& row : limit.rows)
+    parts.push_back({name_of_row("", {{limit.key, row.value}}), row.notes});
+  Notes whole = {{Level::warning, limit.unchecked}};
+  if (limit.coupled)
+    whole.push_back({Level::warning,
+                     "Versions share messages here, so these verdicts are less reliable than those of "
+                     "`hearsay run`: leave a margin."});
+  return {.notes = merge_notes(parts, std::move(whole))};
+}
+
+}  // namespace hearsay::report

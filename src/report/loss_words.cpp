@@ -1,0 +1,242 @@
+#include "report/loss_words.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "base/units.hpp"
+#include "faults/aim.hpp"
+#include "faults/kinds.hpp"
+#include "faults/wording.hpp"
+#include "report/markdown.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using scenario::Fault;
+
+std::string key_of_probability(const Fault& fault) { return fmt::format("fault.{}.probability", fault.name); }
+
+constexpr const char* kNoLossyNetwork =
+    "drops whole HTTP requests, which TCP does not retransmit. That is not a lossy network.";
+constexpr const char* kAdviceOfPackets = "To drop packets instead, add:";
+
+std::string option_for_packets(const Fault& fault) {
+  return "--set " + shell_word(fmt::format("fault.{}.protocol=ip", fault.name));
+}
+
+bool loses_requests(const Fault& fault) {
+  return faults::kind_of(fault).target == faults::Target::losses && faults::Aim(fault).takes_requests() &&
+         !(fault.has("what") && fault.is("what", "response"));
+}
+
+bool is_turned_off(const Fault& fault) {
+  return fault.has("probability") && fault.get<double>("probability") == 0;
+}
+
+template <typename T>
+void add_once(std::vector<T>& all, T item) {
+  if (std::ranges::count(all, item) == 0) all.push_back(std::move(item));
+}
+
+std::vector<std::string> sentences_of(const LossLegend& legend) {
+  std::vector<std::string> all;
+  all.reserve(legend.units.size() + legend.notes.size());
+  for (const LossName& name : legend.units)
+    all.push_back(fmt::format("The {} is measured: the percentage of {} that faults dropped.", name.header,
+                              name.plural));
+  all.insert(all.end(), legend.notes.begin(), legend.notes.end());
+  return all;
+}
+
+/// Whether a fault spares some links or times, or drops only responses. Its probability then says more than
+/// the loss of all traffic.
+bool is_aimed(const Fault& fault, const scenario::Scenario& scenario) {
+  const scenario::Selector any;
+  return fault.from != any || fault.to != any || fault.opened_by != any || fault.port != 0 ||
+         fault.window.at > 0 || fault.window.length != kNever || fault.when || fault.limit ||
+         (fault.has("what") && fault.is("what", "response")) ||
+         std::ranges::count(scenario.faults, scenario::Effect::settles, &Fault::effect) > 0;
+}
+
+void add_aimed_faults(const scenario::Scenario& last, const std::vector<std::string>& keys,
+                      LossLegend& legend) {
+  for (const Fault& fault : last.faults)
+    if (fault.may_drop() && std::ranges::count(keys, key_of_probability(fault)) > 0 &&
+        is_aimed(fault, last)) {
+      legend.is_aimed = true;
+      legend.notes.push_back(fmt::format(
+          "The fault {} hits only a part of the traffic. With its last value, it acts as follows. {}",
+          quote(fault.name), printable(faults::description_of(fault, last, false))));
+    }
+}
+
+/// Adds what there is to say about the dropping faults of one row. `origin` names its file, if rows differ in
+/// that.
+void add_dropping_faults(const scenario::Scenario& scenario, const std::string& origin,
+                         const std::vector<std::string>& keys, bool drops_requests, LossLegend& legend) {
+  const bool adds_loss = std::ranges::count(keys, "fault.loss.probability") > 0;
+  for (const Fault& fault : scenario.faults) {
+    if (is_turned_off(fault)) continue;
+    if (fault.effect == scenario::Effect::copies)
+      add_once(
+          legend.notes,
+          fmt::format(
+              "The fault {}{} adds duplicates. They count as traffic, so they may lower the measured loss.",
+              quote(fault.name), origin));
+    if (fault.effect == scenario::Effect::damages)
+      add_once(legend.notes,
+               fmt::format(
+                   "The fault {}{} corrupts messages. They do not count as loss, even if nodes reject them.",
+                   quote(fault.name), origin));
+    if (!fault.may_drop()) continue;
+    const bool drops_responses = fault.has("what") && !fault.is("what", "request");
+    if (drops_responses)
+      add_once(
+          legend.notes,
+          fmt::format("The fault {} drops responses. They do not count as loss, since their messages arrive.",
+                      quote(fault.name)));
+    if (drops_requests && loses_requests(fault)) {
+      add_once(legend.notes, fmt::format("The fault {} {}", quote(fault.name), kNoLossyNetwork));
+      if (!drops_responses) add_once(legend.advice, {kAdviceOfPackets, option_for_packets(fault)});
+    }
+    const auto is_own = [&](const std::string& key) { return key.starts_with("fault." + fault.name + '.'); };
+    if (std::ranges::any_of(keys, is_own)) continue;
+    add_once(legend.other_faults, fault.name);
+    add_once(
+        legend.notes,
+        fmt::format("The measured loss {} the fault {}{}. {}",
+                    fault.effect == scenario::Effect::separates ? "leaves out" : "includes",
+                    quote(fault.name), origin, printable(faults::description_of(fault, scenario, false))));
+    if (adds_loss && fault.has("probability"))
+      add_once(legend.advice,
+               {fmt::format("To vary {} instead of adding a loss to it, give this option and no --loss:",
+                            quote(fault.name)),
+                "--vary " + shell_word(key_of_probability(fault) + "=0..60%:20%")});
+  }
+}
+
+}  // namespace
+
+metrics::Losses losses_of(const Result& result) {
+  return metrics::losses_of(result.outcome, result.scenario.programs.server.has_value());
+}
+
+/// Each fault sees only what the earlier ones have left, so the shares that survive them multiply.
+metrics::Losses losses_without_cuts(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
+  metrics::Losses losses = metrics::losses_of(outcome, scenario.programs.server.has_value());
+  metrics::Loss& loss = losses.begin()->second;  // A partition drops no whole requests.
+  std::vector<std::pair<bool, double>> steps;
+  double cut = 0;
+  double other_hits = 0;
+  for (std::size_t i = 0; i < std::min(scenario.faults.size(), outcome.faults.size()); ++i) {
+    if (!scenario.faults[i].may_drop()) continue;
+    const metrics::Evidence& fault = outcome.faults[i];
+    const auto [is_cut, hits] =
+        steps.emplace_back(scenario.faults[i].effect == scenario::Effect::separates,
+                           static_cast<double>(fault.hit - fault.units.requests - fault.units.responses));
+    (is_cut ? cut : other_hits) += hits;
+  }
+  if (cut == 0 || !loss.sent) return losses;
+  const double drops_per_hit = other_hits == 0 ? 0 : (static_cast<double>(loss.dropped) - cut) / other_hits;
+  auto left = static_cast<double>(*loss.sent);
+  double survivors = left;
+  for (const auto& [is_cut, hits] : steps) {
+    if (!is_cut && left > 0) survivors *= 1 - hits * drops_per_hit / left;
+    left -= is_cut ? hits : hits * drops_per_hit;
+  }
+  loss.dropped = *loss.sent - static_cast<std::uint64_t>(std::llround(std::max(survivors, 0.0)));
+  return losses;
+}
+
+std::optional<double> loss_rate(const metrics::Losses& losses, const LossName& name) {
+  const auto found = losses.find(name.unit);
+  return found == losses.end() ? std::nullopt : found->second.rate();
+}
+
+std::string loss_cell(const metrics::Losses& losses, const LossName& name) {
+  const std::optional<double> rate = loss_rate(losses, name);
+  if (!rate) return "-";
+  const bool is_near_an_end = *rate < 0.01 || *rate > 0.99;
+  return is_near_an_end ? rounded_share(*rate) : fmt::format("{:.1f}%", 100 * *rate);
+}
+
+std::string loss_in_words(const metrics::Losses& losses, const std::vector<LossName>& units) {
+  std::vector<std::string> parts;
+  for (const LossName& name : units)
+    if (loss_rate(losses, name))
+      parts.push_back(fmt::format("{} of {}", loss_cell(losses, name), name.plural));
+  return fmt::format("{}", fmt::join(parts, " and "));
+}
+
+std::vector<std::string> dropping_faults(const Result& result) {
+  return loss_legend({&result.scenario}, {}, {}).other_faults;
+}
+
+std::string note_on_requests(const metrics::Evidence& fault, const scenario::Scenario& scenario) {
+  const auto rule = std::ranges::find(scenario.faults, fault.name, &Fault::name);
+  if (fault.units.requests == 0 || rule == scenario.faults.end() || !rule->protocol.empty() ||
+      !loses_requests(*rule) || (rule->has("what") && rule->is("what", "both")))
+    return "";
+  return fmt::format("The fault {} {} {} {}", quote(fault.name), kNoLossyNetwork, kAdviceOfPackets,
+                     option_for_packets(*rule));
+}
+
+bool is_loss_key(const std::string& key, const scenario::Scenario& scenario) {
+  return std::ranges::any_of(scenario.faults, [&](const Fault& fault) {
+    return fault.may_drop() && key == key_of_probability(fault);
+  });
+}
+
+std::string LossLegend::text(const TextStyle& style) const {
+  std::string all;
+  for (const std::string& sentence : sentences_of(*this)) all += wrapped(sentence, 0, style.width) + '\n';
+  for (const auto& [sentence, option] : advice)
+    all += wrapped(sentence, 0, style.width) + "\n  " + printable(option) + '\n';
+  return all;
+}
+
+std::string LossLegend::markdown() const {
+  std::string all;
+  for (const std::string& sentence : sentences_of(*this)) all += '\n' + markdown_text(sentence) + '\n';
+  for (const auto& [sentence, option] : advice)
+    all += '\n' + markdown_text(sentence) + "\n\n    " + printable(option) + '\n';
+  return all;
+}
+
+LossLegend loss_legend(const std::vector<const scenario::Scenario*>& scenarios,
+                       const std::vector<std::string>& keys, const metrics::Losses& total) {
+  constexpr std::size_t kMostNotes = 6;
+  const auto drops = [&](metrics::LossUnit unit) {
+    return total.contains(unit) && total.at(unit).dropped > 0;
+  };
+  const bool varies_loss = !scenarios.empty() && std::ranges::any_of(keys, [&](const std::string& key) {
+    return is_loss_key(key, *scenarios.front());
+  });
+  const bool drops_any = std::ranges::any_of(kLossNames, drops, &LossName::unit);
+  LossLegend legend;
+  for (const LossName& name : kLossNames)
+    if (drops_any ? drops(name.unit) : varies_loss && total.contains(name.unit)) legend.units.push_back(name);
+  if (varies_loss) add_aimed_faults(*scenarios.back(), keys, legend);
+  const bool has_one_file =
+      std::ranges::all_of(scenarios, [&](const auto* each) { return each->file == scenarios.front()->file; });
+  for (const scenario::Scenario* scenario : scenarios)
+    add_dropping_faults(*scenario, has_one_file ? "" : " of " + printable(scenario->name), keys,
+                        drops(metrics::LossUnit::requests), legend);
+  if (legend.units.empty()) return {.other_faults = legend.other_faults};
+  if (legend.notes.size() > kMostNotes) {
+    legend.notes.resize(kMostNotes - 1);
+    legend.notes.push_back(
+        fmt::format("All these faults drop: {}.",
+                    listed({legend.other_faults.begin(), legend.other_faults.end()}, "and")));
+  }
+  if (std::ranges::any_of(total, [](const auto& each) { return !each.second.sent; }))
+    legend.notes.emplace_back("The loss is unknown in rows that an earlier release has stored.");
+  return legend;
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,94 @@
+#include "report/next_setting.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <optional>
+
+#include "report/comparison_cells.hpp"
+#include "verdict/rates.hpp"
+
+namespace hearsay::report {
+namespace {
+
+constexpr std::string_view kOfProtocol = "gossip.";
+
+std::string value_of(const Row& row, const std::string& key) {
+  const auto found = std::ranges::find(row.settings, key, &Setting::key);
+  return found == row.settings.end() ? "" : found->value;
+}
+
+/// The least value of the key that is greater than this one.
+std::optional<std::string> next_value(const Comparison& comparison, const Setting& setting) {
+  const std::optional<double> now = number_of(setting.value);
+  std::optional<std::string> next;
+  for (const Row& row : comparison.rows) {
+    const std::string value = value_of(row, setting.key);
+    const std::optional<double> number = number_of(value);
+    if (now && number && *number > *now && (!next || *number < *number_of(*next))) next = value;
+  }
+  return next;
+}
+
+/// The row that differs from this one in that setting alone.
+const Row* row_with(const Comparison& comparison, const Row& row, const Setting& setting) {
+  std::vector<Setting> settings = row.settings;
+  std::ranges::find(settings, setting.key, &Setting::key)->value = setting.value;
+  const auto found = std::ranges::find_if(comparison.rows, [&](const Row& other) {
+    return other.settings == settings && other.result.scenario.file == row.result.scenario.file;
+  });
+  return found == comparison.rows.end() ? nullptr : &*found;
+}
+
+double messages_of(const Row& row) { return metrics::summarize(row.result.outcome).per_version; }
+
+/// From one row to another.
+struct Step {
+  double points = 0;  ///< how much higher the commit rate is, in points; 0 if that is not sure
+  double messages = 1;
+  const Row* to = nullptr;
+};
+
+Step step_of(const Row& from, const Row& to) {
+  Step step = {.messages = messages_of(to) / messages_of(from), .to = &to};
+  const verdict::CommitRate before(from.result.outcome);
+  const verdict::CommitRate after(to.result.outcome);
+  if (before.value() && after.value() && after.interval().low > before.interval().high)
+    step.points = 100 * (*after.value() - *before.value());
+  return step;
+}
+
+std::string sentence(const std::string& what, const Step& step, const std::string& place) {
+  const double cost = std::round(100 * (step.messages - 1));
+  const std::string gain =
+      step.points < 0.05 ? "not clearly higher" : fmt::format("{:.3g} points higher{}", step.points, place);
+  return fmt::format("With {} the rate is {}, for {}% {} messages. ", what, gain, std::abs(cost),
+                     cost < 0 ? "fewer" : "more");
+}
+
+}  // namespace
+
+std::string next_setting(const Comparison& comparison, const std::string& along, const Labels& labels) {
+  const auto marked = std::ranges::find_if(comparison.rows, &Row::reference);
+  const Row& reference = marked == comparison.rows.end() ? comparison.rows.front() : *marked;
+  for (const Setting& now : reference.settings) {
+    const std::optional<std::string> next = next_value(comparison, now);
+    if (!now.key.starts_with(kOfProtocol) || !next) continue;
+    std::optional<Step> best;
+    for (const Row& row : comparison.rows) {
+      const Row* const other = row_with(comparison, row, {now.key, *next});
+      if (value_of(row, now.key) != now.value || other == nullptr) continue;
+      const Step step = step_of(row, *other);
+      if (!best || step.points > best->points) best = step;
+    }
+    if (!best) continue;
+    const std::string place = along == now.key ? ""
+                                               : " at " + labels.place(value_of(*best->to, along),
+                                                                       losses_without_cuts(best->to->result));
+    return sentence(fmt::format("{} {}", now.key.substr(kOfProtocol.size()), *next), *best, place);
+  }
+  return "";
+}
+
+}  // namespace hearsay::report

@@ -1,0 +1,159 @@
+#include "report/page/feed.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "report/page/objects.hpp"
+
+namespace hearsay::page {
+
+using metrics::VersionRecord;
+
+namespace {
+
+/// Null until a version is committed or lost. A quantile that falls on a lost version is null.
+Json quantiles_in_us(const metrics::CommitLatencies* latencies) {
+  Json all;
+  if (latencies == nullptr || latencies->committed() + latencies->lost() == 0) return all;
+  for (const auto& [name, share] : metrics::kLatencyFigures) {
+    const std::optional<Duration> time = latencies->at(share);
+    all[std::string(name)] = time ? Json(*time) : Json();
+  }
+  return all;
+}
+
+}  // namespace
+
+Feed::Feed(const scenario::Scenario& scenario, Recorder& recorder, bool controls)
+    : scenario_(scenario), recorder_(recorder), controls_(controls) {
+  replace_faults(scenario.faults, 0);
+}
+
+void Feed::replace_faults(const std::vector<scenario::Fault>& faults, Tick now) {
+  for (ShownFault& shown : faults_)
+    if (shown.removed == kNever &&
+        std::ranges::find(faults, shown.fault.name, &scenario::Fault::name) == faults.end())
+      shown.removed = now;
+  for (const scenario::Fault& fault : faults) {
+    const auto name = [](const ShownFault& shown) { return shown.fault.name; };
+    const auto known = std::ranges::find(faults_, fault.name, name);
+    if (known == faults_.end())
+      faults_.push_back({fault});
+    else
+      *known = {fault};
+  }
+}
+
+bool Feed::has_news(const VersionRecord& record, bool settled, Tick now) {
+  if (record.write != nullptr) return writes_have_news(record, now);
+  if (!settled) {
+    commits_[record.version] = record.committed;
+    return false;
+  }
+  commits_.erase(record.version);
+  finished_.emplace_back(record, recorder_.take(record.version));
+  if (finished_.size() > kMostVersions) finished_.pop_front();
+  return true;
+}
+
+/// What nodes learn is sent at most once a second, so that a page with many nodes costs little.
+bool Feed::writes_have_news(const VersionRecord& record, Tick now) {
+  const auto spread = recorder_.spreads().find(record.version);
+  if (spread == recorder_.spreads().end()) return false;  // it was removed to make room for newer ones
+  const std::uint64_t learned = spread->second.learned;
+  const auto same = [&](const Written& written) { return written.record.version == record.version; };
+  const auto known = std::ranges::find_if(written_, same);
+  if (known == written_.end()) {
+    written_.push_back({record, learned, now});
+    if (written_.size() > kMostVersions) forget_written();
+    return recorder_.spreads().contains(record.version);
+  }
+  const bool learned_more = known->learned != learned && now - known->told >= kSecond;
+  if (known->record.end == record.end && !learned_more) return false;
+  *known = {record, learned, now};
+  return true;
+}
+
+/// Forgets the oldest version whose keys were all overwritten by newer versions. Nodes may serve the other
+/// versions for ever. If there is no such version, forgets the oldest one.
+void Feed::forget_written() {
+  const auto newer = [this](const Write& write, const Entry& entry) {
+    return std::ranges::any_of(written_, [&](const Written& other) {
+      const Write& its = *other.record.write;
+      return write.stamp < its.stamp &&
+             std::ranges::find(its.entries, entry.key, &Entry::key) != its.entries.end();
+    });
+  };
+  auto oldest = std::ranges::find_if(written_, [&](const Written& written) {
+    const Write& write = *written.record.write;
+    return std::ranges::all_of(write.entries, [&](const Entry& entry) { return newer(write, entry); });
+  });
+  if (oldest == written_.end()) oldest = written_.begin();
+  recorder_.take(oldest->record.version);
+  written_.erase(oldest);
+}
+
+std::string Feed::version(const VersionRecord& record) const {
+  const auto written = recorder_.spreads().find(record.version);
+  const Spread& spread = written == recorder_.spreads().end() ? finished_.back().second : written->second;
+  return text_of(version_object(record, spread, {kTick}));
+}
+
+/// Stays with one version, so that the page can watch it spread, and then takes the newest.
+const Spread* Feed::watch(Tick now) {
+  constexpr Duration kLongestWatch = 6 * kSecond;
+  const std::map<Version, Spread>& open = recorder_.spreads();
+  if (open.empty() || !written_.empty()) return nullptr;  // versions with entries are sent at once
+  auto watched = open.find(watched_);
+  if (watched == open.end() || now - watched->second.published > kLongestWatch)
+    watched = std::prev(open.end());
+  watched_ = watched->first;
+  return watched->second.version == 0 ? nullptr : &watched->second;  // shares have no time of publishing
+}
+
+std::string Feed::status(const Now& now) {
+  Json open;
+  if (const Spread* spread = watch(now.at)) {
+    VersionRecord record = {.version = spread->version, .published = spread->published};
+    if (const auto commit = commits_.find(record.version); commit != commits_.end())
+      record.committed = commit->second;
+    open = version_object(record, *spread, {kTick});
+  }
+  Json wiped = Json::array();
+  for (const auto& [node, wipe] : recorder_.wipes())
+    if (wipe.at != kNever) wiped.push_back({wipe.at, node});
+  return text_of(
+      {{"now_us", now.at},
+       {"published", now.published},
+       {"committed", now.committed},
+       {"commit_latency_us", quantiles_in_us(now.latencies)},
+       {"down", now.down},
+       {"paused", now.paused},
+       {"wiped", std::move(wiped)},
+       {"open", std::move(open)},
+       {"messages", account(now.messages)},
+       {"faults", fault_objects(faults_, now.evidence, scenario_.seed, scenario_.cluster.nodes, now.at)}});
+}
+
+std::string Feed::recording(const Now& now) const {
+  Json recording = about(scenario_, "live", now.at, kTick);
+  recording["verdict"] = nullptr;
+  recording["interrupted"] = false;
+  for (const char* none : {"expectations", "reasons", "remedies", "node_events"})
+    recording[none] = Json::array();
+  for (const auto& [node, wipe] : recorder_.wipes())
+    if (wipe.at != kNever) recording["node_events"].push_back({wipe.at, node, "wiped"});
+  recording["messages"] = account(now.messages);
+  recording["faults"] = fault_objects(faults_, now.evidence, scenario_.seed, scenario_.cluster.nodes, now.at);
+  recording["commit_latency_us"] = quantiles_in_us(now.latencies);
+  recording["controls"] = controls_;
+  recording["versions"] = Json::array();
+  for (const auto& [record, spread] : finished_)
+    recording["versions"].push_back(version_object(record, spread, {kTick}));
+  for (const Written& written : written_)
+    recording["versions"].push_back(
+        version_object(written.record, recorder_.spreads().at(written.record.version), {kTick}));
+  return text_of(recording);
+}
+
+}  // namespace hearsay::page

@@ -1,0 +1,192 @@
+#include "report/page/objects.hpp"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+#include <utility>
+#include <variant>
+
+#include "base/units.hpp"
+#include "faults/kinds.hpp"
+#include "faults/window.hpp"
+#include "report/figures.hpp"
+
+namespace hearsay::page {
+namespace {
+
+Json or_null(Tick at) { return at == kNever ? Json() : Json(at); }
+std::int64_t sender(NodeId node) { return node == kInitiator ? -1 : std::int64_t{node}; }
+
+Json value_of(const scenario::Value& value) {
+  if (const auto* number = std::get_if<double>(&value)) return *number;
+  if (const auto* count = std::get_if<std::uint64_t>(&value)) return *count;
+  if (const auto* word = std::get_if<std::string>(&value)) return *word;
+  if (const auto* span = std::get_if<Duration>(&value)) return format_duration(*span);
+  return nullptr;
+}
+
+Json gossip_object(const scenario::Gossip& gossip) {
+  Json parameters = Json::object();
+  for (const auto& [name, value] : gossip.parameters)
+    if (Json shown = value_of(value); !shown.is_null()) parameters[name] = std::move(shown);
+  return {{"protocol", gossip.protocol}, {"parameters", std::move(parameters)}};
+}
+
+/// What a scenario says of a fault, in its own words.
+Json parameters_of(const scenario::Fault& fault) {
+  Json parameters = Json::object();
+  for (const scenario::Member& member : fault.written.members) {
+    if (member.key == "name" || member.key == "kind") continue;
+    if (const auto* text = member.node.as<scenario::Text>()) parameters[member.key] = text->text;
+    if (const auto* count = member.node.as<std::int64_t>()) parameters[member.key] = *count;
+    if (const auto* number = member.node.as<double>()) parameters[member.key] = *number;
+  }
+  return parameters;
+}
+
+/// The last windows of a fault that opened until `end`. A window that is still open has null as its end.
+Json windows_of(const scenario::Fault& fault, Tick end, Tick removed) {
+  constexpr std::uint64_t kMost = 1'000;
+  const faults::Window window(fault.window);
+  const std::uint64_t opened = window.first_from(std::min(end, removed) + 1);
+  Json windows = Json::array();
+  for (std::uint64_t opening = opened - std::min(opened, kMost); opening < opened; ++opening) {
+    const Tick begin = window.begin(opening);
+    const Tick closes =
+        fault.window.length == kNever ? removed : std::min(begin + fault.window.length, removed);
+    windows.push_back({begin, closes <= end ? Json(closes) : Json()});
+  }
+  return windows;
+}
+
+/// Whether the fault is open, or will open again.
+bool may_be_open(const scenario::Fault& fault, Tick now) {
+  const faults::Window window(fault.window);
+  return window.opening(now) || window.change_after(now) != kNever;
+}
+
+/// The entries of a version and its timestamp by the writer's clock. The newest timestamp wins.
+Json write_object(const Write* write) {
+  if (write == nullptr) return nullptr;
+  Json entries = Json::object();
+  for (const auto& [key, value] : write->entries) entries[key] = value ? Json(*value) : Json();
+  return {{"time", write->stamp.time}, {"count", write->stamp.count}, {"entries", std::move(entries)}};
+}
+
+/// Two letters for each node pack better than numbers. The first two stand for the initiator.
+void add_node(std::string& letters, NodeId node) {
+  constexpr std::int64_t kLetters = 40;
+  static_assert('0' + Recorder::kMostNodes / kLetters <= '~');
+  const std::int64_t number = sender(node) + 1;
+  letters += static_cast<char>('0' + number / kLetters);
+  letters += static_cast<char>('0' + number % kLetters);
+}
+
+/// Dropped messages in four columns: when each was dropped, its sender, its receiver, and the fault that
+/// dropped it. For messages that are not shown, `unshown` has their number for each fault and receiver.
+template <typename Ticks>
+void add_losses(Json& version, const Spread& spread, std::uint64_t every, Ticks ticks) {
+  std::vector<Spread::Loss> losses = spread.losses;
+  std::ranges::sort(losses, {},
+                    [](const auto& loss) { return std::tuple(loss.at, sender(loss.from), loss.to); });
+  std::map<Fate, std::uint64_t> left;
+  for (const Spread::Loss& loss : losses) ++left[loss.fate];
+  std::map<Fate, std::vector<std::uint64_t>> unshown;
+  Json times = Json::array();
+  Json faults = Json::array();
+  std::string senders;
+  std::string receivers;
+  for (const auto& [at, from, to, fate] : losses) {
+    if (--left[fate] % every != 0) {  // the last one is always shown
+      unshown[fate].resize(spread.learnings.size());
+      ++unshown[fate][to];
+      continue;
+    }
+    times.push_back(ticks(at));
+    add_node(senders, from);
+    add_node(receivers, to);
+    faults.push_back(fate - 1);
+  }
+  version["losses"] = {std::move(times), senders, receivers, std::move(faults)};
+  version["unshown"] = Json::array();
+  for (const auto& [fate, counts] : unshown) version["unshown"].push_back({fate - 1, counts});
+}
+
+}  // namespace
+
+Json fault_objects(const std::vector<ShownFault>& faults, const std::vector<metrics::Evidence>& evidence,
+                   std::uint64_t seed, NodeId nodes, Tick now) {
+  Json all = Json::array();
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    const auto& [fault, removed] = faults[i];
+    all.push_back({{"name", fault.name},
+                   {"kind", fault.kind},
+                   {"on_nodes", evidence[i].on_nodes},
+                   {"eligible", evidence[i].eligible},
+                   {"hit", evidence[i].hit},
+                   {"parameters", parameters_of(fault)},
+                   {"windows", windows_of(fault, now, removed)},
+                   {"in_force", removed == kNever && may_be_open(fault, now)}});
+    if (nodes > Recorder::kMostNodes) continue;
+    if (const auto sides = faults::sides_of(fault, seed, nodes); !sides.empty()) all.back()["sides"] = sides;
+  }
+  return all;
+}
+
+Json account(const metrics::Messages& messages) {
+  return {{"sent", messages.sent},
+          {"delivered", messages.delivered},
+          {"dropped", messages.dropped},
+          {"failed", messages.failed},
+          {"in_flight", messages.in_flight}};
+}
+
+Json version_object(const metrics::VersionRecord& record, const Spread& spread, const Scale& scale) {
+  const auto ticks = [&](Tick at) { return (at - record.published) / scale.tick; };
+  Json learned = Json::array();
+  Json flight = Json::array();
+  std::string from;
+  for (const auto& [at, left, sent_by] : spread.learnings) {
+    learned.push_back(at == kNever ? -1 : ticks(at));
+    if (spread.sent == 0) continue;  // the entries are shares
+    flight.push_back(at == kNever ? 0 : (at - left) / scale.tick);
+    add_node(from, sent_by);
+  }
+  Json again = Json::array();
+  for (const auto& [node, at] : spread.again) again.insert(again.end(), {node, ticks(at)});
+  Json version = {{"version", record.version},
+                  {"published_us", record.published},
+                  {"committed_us", or_null(record.committed)},
+                  {"end", report::to_string(record.end)},
+                  {"required", record.required},
+                  {"holding", record.holding},
+                  {"overtaken", record.overtaken},
+                  {"sent", record.sent},
+                  {"learned", std::move(learned)},
+                  {"flight", std::move(flight)},
+                  {"from", from},
+                  {"write", write_object(record.write.get())},
+                  {"again", std::move(again)}};
+  add_losses(version, spread, scale.every, ticks);
+  return version;
+}
+
+Json about(const scenario::Scenario& scenario, const std::string& world, Tick now, Tick tick) {
+  const NodeId nodes = scenario.cluster.nodes;
+  const bool shares = nodes > Recorder::kMostNodes;
+  return {{"name", scenario.name},
+          {"world", world},
+          {"seed", scenario.seed},
+          {"nodes", nodes},
+          {"weight", shares ? static_cast<double>(nodes) / Recorder::kShares : 1},
+          {"commit", scenario.cluster.commit == scenario::CommitRule::all ? "all" : "alive"},
+          {"interval_us", scenario.publish.interval},
+          {"deadline_us", scenario.publish.deadline},
+          {"duration_us", now},
+          {"gossip", scenario.programs.command.empty() ? gossip_object(scenario.gossip) : Json()},
+          {"tick_us", tick}};
+}
+
+std::string text_of(const Json& json) { return json.dump(-1, ' ', false, Json::error_handler_t::replace); }
+
+}  // namespace hearsay::page

@@ -1,0 +1,108 @@
+#pragma once
+
+// Records what the page shows of a run: which node learned each version from which other node, and which
+// dropped messages would have told it sooner.
+
+#include <cstdint>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "base/time.hpp"
+#include "gossip/engine/observer.hpp"
+#include "metrics/event.hpp"
+
+namespace hearsay::page {
+
+/// How one version spread. Times count from the start of the run.
+struct Spread {
+  struct Learning {
+    Tick at = kNever;  ///< kNever: the node never learned the version
+    Tick left = 0;     ///< when the message that told it was sent
+    NodeId from = kInitiator;
+  };
+  /// A dropped or failed message to a node that lacked the version.
+  struct Loss {
+    Tick at;
+    NodeId from;
+    NodeId to;
+    Fate fate;  ///< the fault that dropped it; kGoesOn: its receiver was down, or its connection broke
+  };
+
+  Version version = 0;
+  Tick published = 0;
+  std::uint64_t sent = 0;                ///< messages that tell it
+  std::vector<Learning> learnings = {};  ///< by node, the first time; or by share of the nodes
+  std::vector<std::pair<NodeId, Tick>> again =
+      {};                     ///< nodes that forgot the version and learned it once more: the last 10,000
+  std::uint64_t learned = 0;  ///< how often a node learned it, for the first time or again
+  std::vector<Loss> losses = {};
+};
+
+struct NodeEvent {
+  enum class What { down, up, wiped } what;
+  Tick at;
+  NodeId node;
+};
+
+/// A server changed its mind about another one.
+struct Belief {
+  Tick at;
+  NodeId node;
+  NodeId about;
+  bool is_alive;
+};
+
+/// When a node last lost its memory and began a new life.
+struct Wipe {
+  Life life = 0;
+  Tick at = kNever;  ///< kNever: never
+};
+
+/// An observer that passes everything on to another observer. It asks for all events of a run, unless the run
+/// has more than kMostNodes nodes. Then each entry of `learnings` stands for a share of the nodes, and has no
+/// sender.
+class Recorder final : public engine::Observer, private metrics::EventSink {
+ public:
+  static constexpr NodeId kMostNodes = 3'000;
+  static constexpr NodeId kShares = 1'000;
+
+  /// `observer` must outlive it.
+  Recorder(engine::Observer& observer, NodeId nodes) : observer_(observer), nodes_(nodes) {}
+
+  const std::map<Version, Spread>& spreads() const { return spreads_; }
+  const std::vector<NodeEvent>& node_events() const { return node_events_; }
+  const std::vector<Belief>& beliefs() const { return beliefs_; }
+  const std::map<NodeId, Wipe>& wipes() const { return wipes_; }
+
+  /// Returns how a version spread, and forgets it. Also forgets all node events. So memory stays bounded in a
+  /// cluster that runs for ever.
+  Spread take(Version version);
+
+  void ready(const std::vector<std::uint16_t>& ports) override { observer_.ready(ports); }
+  void published(Version version) override { observer_.published(version); }
+  void learned(Version version, Tick at, NodeId holders, bool commits) override;
+  void lost(Version version, NodeId holding, NodeId required) override {
+    observer_.lost(version, holding, required);
+  }
+  void progress(const engine::Progress& progress) override { observer_.progress(progress); }
+  bool interrupted() override { return observer_.interrupted(); }
+  metrics::EventSink* events() override;
+
+ private:
+  void happened(const metrics::Event& event) override;
+  void reached(Tick now) override;
+  void note(const metrics::Event& event, Version version);
+  void note_node(const metrics::Event& event);
+
+  engine::Observer& observer_;
+  metrics::EventSink* its_sink_ = nullptr;  // the sink of the other observer; null: it has none
+  NodeId nodes_;
+  std::map<Version, Spread> spreads_;
+  std::vector<NodeEvent> node_events_;
+  std::vector<Belief> beliefs_;
+  std::map<NodeId, Wipe> wipes_;
+};
+
+}  // namespace hearsay::page

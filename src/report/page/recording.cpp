@@ -1,0 +1,165 @@
+#include "report/page/recording.hpp"
+
+#include <algorithm>
+#include <string_view>
+
+#include "faults/played.hpp"
+#include "metrics/commit_latencies.hpp"
+#include "report/notes_text.hpp"
+#include "report/page/objects.hpp"
+#include "report/page/traffic.hpp"
+#include "report/result_object.hpp"
+#include "scenario/secrets.hpp"
+
+namespace hearsay::page {
+namespace {
+
+using metrics::Outcome;
+using metrics::VersionRecord;
+
+/// With more nodes than this, the recording has less detail, so that it stays small.
+constexpr NodeId kFew = 300;
+
+std::string_view to_string(NodeEvent::What what) {
+  if (what == NodeEvent::What::wiped) return "wiped";
+  return what == NodeEvent::What::up ? "up" : "down";
+}
+
+Json node_event_row(const NodeEvent& event) { return {event.at, event.node, to_string(event.what)}; }
+
+/// Returns when the programs of nodes ended and started. A node is up while its program runs, also before it
+/// is ready.
+std::vector<NodeEvent> node_events_in(const metrics::Journal& journal, NodeId nodes) {
+  std::vector<NodeEvent> events;
+  std::vector<bool> runs_at_first(nodes);
+  for (const metrics::Journal::Life& life : journal.lives) {
+    if (life.ends < 0) continue;
+    if (life.starts <= 0 && !runs_at_first[life.node])
+      runs_at_first[life.node] = true;
+    else
+      events.push_back({NodeEvent::What::up, life.starts, life.node});
+    if (life.ends != kNever) events.push_back({NodeEvent::What::down, life.ends, life.node});
+  }
+  for (NodeId node = 0; node < nodes; ++node)
+    if (!runs_at_first[node]) events.insert(events.begin(), {NodeEvent::What::down, 0, node});
+  std::ranges::stable_sort(events, {}, &NodeEvent::at);
+  return events;
+}
+
+/// With many nodes, the longest spread of a version is 1,000 ticks. And then a version shows, on average, at
+/// most half as many dropped messages as there are nodes.
+Scale scale_of(const Outcome& run, const Recorder& recorder) {
+  const bool few = run.nodes <= kFew;
+  if (few && run.programs) return {1};  // the diagram needs exact times
+  Tick longest = 1;
+  for (const VersionRecord& version : run.versions)
+    if (version.last_learned != kNever) longest = std::max(longest, version.last_learned - version.published);
+  const Tick tick = std::max<Tick>(longest / (few ? 4'000 : 1'000), 1);
+  std::uint64_t losses = 0;
+  for (const auto& [version, spread] : recorder.spreads()) losses += spread.losses.size();
+  const std::uint64_t most = run.versions.size() * run.nodes / 2;
+  return {tick, few ? 1 : 1 + losses / (most + 1)};
+}
+
+Json version_objects(const Outcome& run, const Recorder& recorder, const Scale& scale) {
+  Json all = Json::array();
+  for (const VersionRecord& record : run.versions) {
+    const auto spread = recorder.spreads().find(record.version);
+    all.push_back(
+        version_object(record, spread == recorder.spreads().end() ? Spread() : spread->second, scale));
+  }
+  return all;
+}
+
+/// Null if no version is committed or lost. A quantile that falls on a lost version is null.
+Json latency_object(const metrics::Summary& summary) {
+  Json all;
+  if (summary.latencies.empty()) return all;
+  for (const auto& [name, share] : metrics::kLatencyFigures) {
+    const std::optional<Duration> time = metrics::latency(summary, share);
+    all[std::string(name)] = time ? Json(*time) : Json();
+  }
+  return all;
+}
+
+Json judged_object(const verdict::Judged& judged) {
+  return {{"that", judged.that}, {"verdict", verdict::to_string(judged.verdict)}, {"why", judged.why}};
+}
+
+Json remedy_object(const Remedy& remedy) {
+  return {
+      {"with", remedy.with}, {"saves", remedy.saves}, {"loses", remedy.loses}, {"messages", remedy.messages}};
+}
+
+/// Rounds and cues move the faults of programs, so the journal has their windows.
+void add_steps(Json& recording, const report::Result& judged, const Outcome& run) {
+  const metrics::Journal& journal = *run.programs.value().journal;
+  for (Json& fault : recording["faults"]) fault["windows"] = Json::array();
+  for (const metrics::Journal::Step& step : journal.steps) {
+    const Json played = fault_objects({{faults::rule_of(step, judged.scenario)}},
+                                      {run.faults.at(step.fault - 1U)}, run.seed, run.nodes, run.duration)
+                            .front();
+    Json& fault = recording["faults"][step.fault - 1U];
+    if (fault["windows"].empty() && played.contains("sides")) fault["sides"] = played["sides"];
+    for (const Json& window : played["windows"]) fault["windows"].push_back(window);
+  }
+  Json steps = Json::array();
+  for (const auto& [at, name, text] : faults::instructions_for(journal, judged.scenario, run.duration))
+    steps.push_back({at, text});
+  Json commands = Json::array();
+  for (const metrics::Journal::Start& start : journal.starts) commands.push_back({start.node, start.command});
+  recording["recipe"] = {
+      {"program", judged.program}, {"commands", commands}, {"steps", steps}, {"repeat", judged.command}};
+}
+
+void mask_secrets(Json& value, const std::vector<std::string>& secrets) {
+  if (auto* const text = value.get_ptr<std::string*>())
+    *text = scenario::without_secrets(std::move(*text), secrets);
+  if (value.is_structured())
+    for (const auto& [key, inner] : value.items()) {
+      if (key == "repeat" && inner.is_string())
+        inner = scenario::command_without_secrets(inner.get<std::string>(), secrets);
+      else if (key != "kind")
+        mask_secrets(inner, secrets);
+    }
+}
+
+}  // namespace
+
+std::string recording_of(const report::Result& judged, const Outcome& run, const Recorder& recorder,
+                         const std::vector<Remedy>& remedies) {
+  const scenario::Scenario& scenario = judged.scenario;
+  const Scale scale = scale_of(run, recorder);
+  std::vector<ShownFault> faults;
+  faults.reserve(scenario.faults.size());
+  for (const scenario::Fault& fault : scenario.faults) faults.push_back({fault});
+  Json recording = about(scenario, run.world, run.duration, scale.tick);
+  recording["verdict"] = verdict::to_string(judged.judgement.verdict);
+  recording["runs"] = judged.outcome.runs;
+  recording["commit_latency_us"] = latency_object(metrics::summarize(judged.outcome));
+  recording["interrupted"] = run.interrupted;
+  recording["expectations"] = report::array_of(judged.judgement.expectations, judged_object);
+  recording["reasons"] = judged.judgement.reasons;
+  recording["notes"] =
+      report::array_of(report::merge_notes({}, report::notes_of(judged)), [](const report::Note& note) {
+        return Json::array({report::mark_of(note.level), note.sentence()});
+      });
+  recording["messages"] = account(run.messages);
+  recording["faults"] = fault_objects(faults, run.faults, run.seed, run.nodes, run.duration);
+  const metrics::Journal* const journal = run.programs ? run.programs->journal.get() : nullptr;
+  recording["node_events"] = report::array_of(
+      journal != nullptr ? node_events_in(*journal, run.nodes) : recorder.node_events(), node_event_row);
+  recording["remedies"] = report::array_of(remedies, remedy_object);
+  recording["controls"] = false;
+  recording["virtual"] = run.programs && !run.lag;
+  recording["traffic"] = nullptr;
+  if (journal != nullptr) add_steps(recording, judged, run);
+  recording["versions"] = version_objects(run, recorder, scale);
+  // This is large, so it comes last: an object copies its values when it grows.
+  recording["traffic"] = traffic_of(scenario, run, recorder);
+  if (const std::vector<std::string> secrets = scenario::secrets_of(scenario); !secrets.empty())
+    mask_secrets(recording, secrets);
+  return text_of(recording);
+}
+
+}  // namespace hearsay::page

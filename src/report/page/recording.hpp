@@ -1,0 +1,31 @@
+#pragma once
+
+// The JSON that the page shows. src/report/page/recording.js explains each key.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "metrics/outcome.hpp"
+#include "report/page/recorder.hpp"
+#include "report/report.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::page {
+
+/// What changes if the same run is repeated with one thing changed.
+struct Remedy {
+  std::string with;                 ///< `without "bad wifi"`, "fanout 4"
+  std::vector<Version> saves = {};  ///< lost before, and committed now
+  std::vector<Version> loses = {};  ///< committed before, and lost now
+  double messages = 1;              ///< messages sent, as a multiple of those before
+  std::optional<double> usual =
+      {};  ///< the share of versions that commit with this change under other seeds, if known
+};
+
+/// The recording of one finished run. `judged` has the verdict and the latency to show, which may be of more
+/// runs.
+std::string recording_of(const report::Result& judged, const metrics::Outcome& run, const Recorder& recorder,
+                         const std::vector<Remedy>& remedies);
+
+}  // namespace hearsay::page

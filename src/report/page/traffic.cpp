@@ -1,0 +1,201 @@
+#include "report/page/traffic.hpp"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "checks/kinds.hpp"
+#include "faults/fault.hpp"
+#include "faults/kinds.hpp"
+#include "faults/limit.hpp"
+#include "faults/played.hpp"
+#include "faults/selection.hpp"
+#include "faults/window.hpp"
+#include "history/json_log.hpp"
+#include "metrics/journal.hpp"
+
+namespace hearsay::page {
+namespace {
+
+using Json = nlohmann::ordered_json;
+using metrics::Journal;
+
+/// Gives each word a number, in the order in which they come.
+class Numbering {
+ public:
+  std::size_t operator()(const std::string& word) {
+    const auto [found, is_new] = numbers_.try_emplace(word, words_.size());
+    if (is_new) words_.push_back(word);
+    return found->second;
+  }
+
+  const std::vector<std::string>& words() const { return words_; }
+
+ private:
+  std::map<std::string, std::size_t> numbers_;
+  std::vector<std::string> words_;
+};
+
+/// The greatest length at which to cut these texts, so that they fit into kMostBodyBytes.
+template <typename Item>
+std::size_t length_that_fits(const std::vector<Item>& items, std::string Item::*text) {
+  std::vector<std::size_t> sizes;
+  sizes.reserve(items.size());
+  for (const Item& item : items) sizes.push_back((item.*text).size());
+  std::ranges::sort(sizes);
+  std::size_t room = kMostBodyBytes;
+  for (std::size_t i = 0; i < sizes.size(); ++i) {
+    if (const std::size_t share = room / (sizes.size() - i); sizes[i] > share) return share;
+    room -= sizes[i];
+  }
+  return kMostBodyBytes;
+}
+
+/// One character from U+0000 to U+00FF for each byte, since JSON cannot hold other bytes than UTF-8.
+std::string as_characters(std::string_view bytes) {
+  std::string text;
+  for (const char letter : bytes) {
+    const auto byte = static_cast<unsigned char>(letter);
+    if (byte >= 0x80) text += static_cast<char>(0xC0 | byte >> 6);
+    text += static_cast<char>(byte >= 0x80 ? byte & 0xBF : byte);
+  }
+  return text;
+}
+
+void add_messages(Json& traffic, const Journal& journal, NodeId nodes) {
+  const std::vector<Journal::Message>& messages = journal.messages;
+  for (const Journal::Message* event : journal.connection_events())
+    traffic["connections"].push_back(
+        {event - messages.data() + 1, event->connection.verb(), event->connection.words(event->to)});
+  Numbering names;
+  Numbering types;
+  for (NodeId node = 0; node < nodes; ++node) names("n" + std::to_string(node));
+  const std::size_t most = length_that_fits(messages, &Journal::Message::body);
+  Json rows = Json::array();
+  Tick before = 0;
+  for (const Journal::Message& message : messages) {
+    const std::size_t from = names(message.from);
+    rows.push_back({message.sent - std::exchange(before, message.sent),
+                    message.ended == kNever ? -1 : message.ended - message.sent, from, names(message.to),
+                    types(message.type), static_cast<int>(message.end), message.fault - 1,
+                    message.is_copy ? 1 : 0, message.body.size(),
+                    as_characters(std::string_view(message.body).substr(0, most)), message.versions});
+  }
+  traffic["names"] = names.words();
+  traffic["types"] = types.words();
+  traffic["messages"] = std::move(rows);
+}
+
+Json line_rows(const std::vector<Journal::Line>& lines) {
+  const std::size_t most = length_that_fits(lines, &Journal::Line::text);
+  Json rows = Json::array();
+  for (const auto& [at, node, logged] : lines) {
+    const std::string text = history::readable_line(logged);
+    auto& row = rows.emplace_back(Json::array()).get_ref<Json::array_t&>();
+    row.reserve(3);
+    row.emplace_back(at);
+    row.emplace_back(node);
+    row.emplace_back(text.size() > most ? text.substr(0, most) + "…" : text);
+  }
+  return rows;
+}
+
+/// The gravest come first, and at most twenty of each figure.
+Json finding_objects(const metrics::Programs& found, Tick end) {
+  constexpr std::size_t kMost = 20;
+  constexpr std::array kStories = {"version", "moment", "members", "usage"};
+  std::vector<const checks::Figure*> figures = checks::figures();
+  std::ranges::stable_sort(figures, {}, [](const checks::Figure* figure) { return -figure->gravity; });
+  figures.push_back(nullptr);
+  Json all = Json::array();
+  for (const checks::Figure* figure : figures) {
+    std::vector<metrics::Finding> findings = found.findings_of(figure == nullptr ? "" : figure->name);
+    findings.resize(std::min(findings.size(), kMost));
+    for (const metrics::Finding& finding : findings)
+      all.push_back(
+          {{"figure", finding.figure},
+           {"is_mistake", figure != nullptr && figure->counts_findings()},
+           {"story", figure == nullptr ? "moment" : kStories.at(static_cast<std::size_t>(figure->story))},
+           {"title", checks::title_of(finding)},
+           {"text", finding.text},
+           {"should", finding.flaw.should},
+           {"version", finding.version},
+           {"node", finding.node == kInitiator ? -1 : std::int64_t{finding.node}},
+           {"at_us", finding.at == kNever ? Json() : Json(finding.at)},
+           {"shows_us", checks::shows_at(finding, end)},
+           {"quoted",
+            finding.quoted ? Json::array({finding.quoted->from, finding.quoted->arrived}) : Json()}});
+  }
+  return all;
+}
+
+/// Which nodes each fault paused, slowed or skewed in its first thousand windows.
+Json hold_rows(const scenario::Scenario& scenario, const metrics::Outcome& run) {
+  constexpr std::uint64_t kMost = 1'000;
+  Json rows = Json::array();
+  for (const Journal::Step& step : run.programs.value().journal->steps) {
+    const std::size_t index = step.fault - 1U;
+    const scenario::Fault fault = faults::rule_of(step, scenario);
+    using scenario::Effect;
+    const bool holds = fault.effect == Effect::pauses || fault.effect == Effect::slows ||
+                       fault.effect == Effect::stalls || fault.effect == Effect::skews;
+    if (!holds || run.faults.at(index).off) continue;
+    const faults::Window window(fault.window);
+    faults::Selection chosen(fault.get<scenario::Selector>("nodes"),
+                             faults::context_of(fault, run.seed, run.nodes), "nodes");
+    faults::Limit limit(fault.limit);
+    for (std::uint64_t opening = 0; opening < std::min(window.first_from(run.duration + 1), kMost); ++opening)
+      for (const NodeId node : chosen.nodes(opening)) {
+        if (limit.spent()) break;
+        limit.count();
+        const Tick begin = window.begin(opening);
+        rows.push_back({begin, std::min(window.change_after(begin), run.duration), node, index});
+      }
+  }
+  return rows;
+}
+
+}  // namespace
+
+Json traffic_of(const scenario::Scenario& scenario, const metrics::Outcome& run, const Recorder& recorder) {
+  if (!run.programs || !run.programs->journal) return nullptr;
+  const Journal& journal = *run.programs->journal;
+  const bool has_members = scenario::has_members(scenario);
+  Json traffic = {{"servers", journal.has_packets},
+                  {"whole", journal.is_whole},
+                  {"findings", finding_objects(*run.programs, run.duration)},
+                  {"holds", hold_rows(scenario, run)},
+                  {"lines", nullptr},
+                  {"changes", Json::array()},
+                  {"connections", Json::array()},
+                  {"starts", Json::array()},
+                  {"late", Json::array()},
+                  {"usage", Json::array()},
+                  {"beliefs", has_members ? Json::array() : Json()}};
+  for (const auto& [at, node, words, by, is_leave] : journal.changes)
+    traffic["changes"].push_back({at, node, words, by - 1, is_leave ? 1 : 0});
+  for (const auto& [node, starts, ready, ends] : journal.lives)
+    if (starts >= 0 && ready > starts)
+      traffic["starts"].push_back(
+          {node, starts, std::min({ready, ends, run.duration}), ready == kNever ? 0 : 1});
+  for (const metrics::Usage& own : journal.usage)
+    traffic["usage"].push_back(
+        {own.at, own.node, own.packets, own.largest, own.sockets, own.files, own.threads, own.memory});
+  for (const faults::LateNode& late : faults::late_nodes(scenario)) traffic["late"].push_back(late.node);
+  if (has_members)
+    for (const auto& [at, node, about, is_alive] : recorder.beliefs())
+      traffic["beliefs"].push_back({at, node, about, is_alive ? 1 : 0});
+  add_messages(traffic, journal, run.nodes);
+  traffic["lines"] =
+      line_rows(journal.lines);  // This comes last, since an object copies its values when it grows.
+  return traffic;
+}
+
+}  // namespace hearsay::page

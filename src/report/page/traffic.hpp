@@ -1,0 +1,22 @@
+#pragma once
+
+// What the message diagram shows of a run of programs. tests/page/types.d.ts explains each key.
+
+#include <cstddef>
+#include <nlohmann/json_fwd.hpp>
+
+#include "metrics/outcome.hpp"
+#include "report/page/recorder.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::page {
+
+/// If all bodies together have more bytes, the page has only the beginning of the longest ones. The same
+/// holds for the lines of logs.
+inline constexpr std::size_t kMostBodyBytes = std::size_t{16} << 20;
+
+/// Null if the run has no journal.
+nlohmann::ordered_json traffic_of(const scenario::Scenario& scenario, const metrics::Outcome& run,
+                                  const Recorder& recorder);
+
+}  // namespace hearsay::page

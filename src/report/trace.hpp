@@ -1,0 +1,76 @@
+#pragma once
+
+// The events of a run, as JSON lines.
+
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <cstdio>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "metrics/event.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::report {
+
+/// Writes every event of one run, one JSON object per line, sorted by time, kind and identity. So the same
+/// events give the same text, even if events of the same time are told in another order. Times are in
+/// microseconds. `from` is -1 for the initiator and for outside clients. The keys depend on the kind, and
+/// have this order:
+///
+///     {"t_us":0,"event":"open","fault":"bad wifi"}                           close likewise
+///     {"t_us":0,"event":"up","node":5,"life":0}                              down likewise
+///     {"t_us":1000000,"event":"send","version":1,"from":-1,"life":0,"round":0,"index":2,"to":5, …
+///                                    … "fault":"bad wifi"}                   the fault that dropped it, or
+///                                    … "duration_us":1500}                   how long it is on its way
+///     {"t_us":1000000,"event":"publish","version":1}                         commit likewise
+///     {"t_us":1001500,"event":"deliver","version":1,"from":-1,"to":5}        fail likewise
+///     {"t_us":1001500,"event":"learn","version":1,"node":5,"life":0,"from":-1,"sent_us":1000000}
+///
+/// A message that tells no version, or several, has "versions":[1,2] instead of "version".
+///
+/// If a file has several runs, each line begins with the number of its run: {"run":0,"t_us": …
+///
+/// The writer buffers the events since the time last reached, and some tens of thousands of earlier ones.
+class TraceWriter final : public metrics::EventSink {
+ public:
+  /// `scenario` gives the names of faults. `file` must outlive the writer; errors call it `name`. `run` is
+  /// the number of the run, if there are several.
+  TraceWriter(std::FILE* file, std::string name, const scenario::Scenario& scenario,
+              std::optional<std::uint32_t> run = {});
+
+  void happened(const metrics::Event& event) override;
+  void reached(Tick now) override;
+
+  /// Writes all buffered events, even if more events of the same time may come.
+  void flush();
+
+  /// Writes all that is left. Throws CannotRun if not everything could be written.
+  void finish();
+
+  /// Whether a write has failed. Then nothing more is written, and the run may as well end.
+  bool failed() const { return error_ != 0; }
+
+ private:
+  void write_before(Tick now);
+  void append(const metrics::Event& event);
+  void append_versions(const metrics::Event& event);
+  void append_fate(const metrics::Event& event);
+  void append_marks(Marks marks);
+  void put_out();
+
+  std::FILE* file_;
+  std::string name_;
+  std::string opening_;              // the beginning of each line
+  std::vector<std::string> faults_;  // their names as JSON
+  std::vector<metrics::Event> events_;
+  std::size_t enough_;  // how many buffered events make writing worth it
+  Tick reached_ = 0;
+  fmt::memory_buffer text_;
+  int error_ = 0;  // errno of the first failure
+};
+
+}  // namespace hearsay::report

@@ -1,0 +1,144 @@
+#include "report/what_went_wrong.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <set>
+
+#include "base/rounded.hpp"
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "checks/flaws.hpp"
+#include "checks/signature.hpp"
+#include "regression/samples.hpp"
+
+namespace hearsay::report {
+namespace {
+
+using regression::Change;
+using regression::Reason;
+
+std::uint64_t runs_with(double share, std::size_t runs) {
+  return static_cast<std::uint64_t>(std::llround(share * static_cast<double>(runs)));
+}
+
+/// A run that was cut short may have recovered later.
+std::string shortened_runs_in_words(const Check& check, const Change& change) {
+  const std::optional<metrics::Programs>& found = check.result.outcome.programs;
+  if (!found) return "";
+  std::set<std::size_t> runs;
+  for (const metrics::Finding& each : found->findings)
+    if (each.run < found->figures.size() && found->figures[each.run].contains(checks::kShortenedWait) &&
+        checks::signature_of(each) == change.subject)
+      runs.insert(each.run);
+  return runs.empty() ? "" : fmt::format(" ({} of them after a shortened wait)", runs.size());
+}
+
+std::string frequency_in_words(const Check& check, const Change& change) {
+  const bool is_warning = change.figure == nullptr || change.figure->zero != checks::Figure::Zero::always;
+  const std::uint64_t now = runs_with(change.now, change.runs_now);
+  return fmt::format(
+      "{} of {} {} {}{}, and {}", now, shown_count(change.runs_now, "run"), now == 1 ? "has" : "have",
+      is_warning ? "this warning" : "this failure", shortened_runs_in_words(check, change),
+      change.before > 0 ? fmt::format("{} of {} in the baseline",
+                                      runs_with(change.before, change.runs_before), change.runs_before)
+                        : "none in the baseline");
+}
+
+std::string growth_in_words(const Change& change) {
+  if (change.reason == Reason::new_expectation || change.reason == Reason::no_longer_measured)
+    return change_text(change);
+  if (change.kind == regression::Kind::bound)
+    return fmt::format("{} held for {} in the baseline, and now for {}", quote(change.subject),
+                       shown_value(change, change.before), shown_value(change, change.now));
+  return fmt::format("{} {} from {} in the baseline to {}{}", plain_name(change, false),
+                     change.now < change.before ? "fell" : "grew", shown_value(change, change.before),
+                     change.is_lower_bound ? "more than " : "", shown_value(change, change.now));
+}
+
+/// A lost version comes before a slow one.
+std::string slowest_version_in(const metrics::Outcome& outcome, std::size_t run) {
+  const metrics::VersionRecord* slowest = nullptr;
+  for (const metrics::VersionRecord& each : outcome.versions)
+    if (each.run == run && (slowest == nullptr || each.latency() > slowest->latency())) slowest = &each;
+  if (slowest == nullptr) return "";
+  std::string text =
+      fmt::format("version {} was published at {}, and ", slowest->version, shown_time(slowest->published));
+  if (slowest->latency() != kNever)
+    return text + "needed " + rounded_duration(slowest->latency()) + " to commit";
+  text += fmt::format("reached {} of {} nodes in time", slowest->holding, slowest->required);
+  const auto most = std::ranges::max_element(slowest->taken, {}, &metrics::Taken::messages);
+  if (most == slowest->taken.end()) return text;
+  return fmt::format("{}. {} dropped {} of its messages", text, quote(outcome.faults.at(most->fault).name),
+                     most->messages);
+}
+
+/// Returns "" if the run has nothing to add.
+std::string worst_case_in_words(const Check& check, const Change& change) {
+  const metrics::Outcome& outcome = check.result.outcome;
+  const std::size_t run = change.seeds.front() - outcome.seed;
+  if (change.is_any_traffic()) return moved_traffic_in_words(change, check.result.scenario);
+  if (change.kind == regression::Kind::bound && change.figure == nullptr)
+    for (const verdict::Judged& judged : check.result.judgement.expectations)
+      if (regression::same_expectation(regression::text_of(judged.that, judged.during), change.subject))
+        return judged.why;
+  if (!outcome.programs) return slowest_version_in(outcome, run);
+  const metrics::Programs& found = *outcome.programs;
+  if (change.kind == regression::Kind::signature) {
+    const auto own = std::ranges::find_if(found.findings, [&](const metrics::Finding& each) {
+      return each.run == run && checks::signature_of(each) == change.subject;
+    });
+    return own == found.findings.end() ? change.subject : own->text;
+  }
+  if (change.reason == Reason::no_longer_measured && found.unjudged.contains(change.subject))
+    return found.unjudged.at(change.subject);
+  if (change.figure != nullptr) return found.worst_case_of(change.figure->name, run);
+  return found.worst_case_of(change.subject == "acknowledged" ? checks::kRefused : checks::kSlowestWrite,
+                             run);
+}
+
+std::string storm_in_words(const Check& check, const Change& storm) {
+  std::string text = "a traffic storm: " + worst_case_in_words(check, storm);
+  const auto sent = std::ranges::find(check.changes, regression::Kind::messages, &Change::kind);
+  if (sent == check.changes.end()) return text;
+  text += fmt::format(". The busiest run of the baseline sent {}", rounded_number(sent->before));
+  // A storm before time 0 is in no part of the traffic.
+  const bool shows_storm = sent->part && !(sent->part->now < 2 * sent->part->before);
+  return shows_storm ? text + ". " + capitalized(moved_traffic_in_words(*sent, check.result.scenario)) : text;
+}
+
+}  // namespace
+
+std::string moved_traffic_in_words(const Change& change, const scenario::Scenario& scenario) {
+  constexpr std::array kTimes = {" before the faults", " during the faults", " after the faults"};
+  if (!change.part) return "";
+  const regression::TrafficPart& part = *change.part;
+  const std::string_view unit = !scenario.programs.server  ? "messages"
+                                : change.figure != nullptr ? change.figure->counted
+                                                           : "packets";
+  const char* const when = scenario.faults.empty() ? "" : kTimes.at(static_cast<std::size_t>(part.time));
+  if (std::isnan(part.before))
+    return fmt::format("most of it is {}{}, with {} {} a second", part.kind, when, rounded_number(part.now),
+                       unit);
+  return fmt::format("{}{} {} from {} to {} {} a second", part.kind, when,
+                     part.now > part.before ? "grew" : "fell", rounded_number(part.before),
+                     rounded_number(part.now), unit);
+}
+
+std::string what_went_wrong(const Check& check, const Change& change) {
+  const std::string where = fmt::format("In {}, ", quote(check.result.scenario.name));
+  const std::string seed = fmt::format(" (seed {})", change.seeds.front());
+  if (change.reason == Reason::storm && change.kind == regression::Kind::signature)
+    return where + "there is " + storm_in_words(check, change) + seed;
+  const std::string head = change.kind == regression::Kind::signature ? frequency_in_words(check, change)
+                                                                      : growth_in_words(change);
+  const std::string worst = worst_case_in_words(check, change);
+  if (worst.empty()) return where + head;
+  const bool is_of_one_run =
+      !change.is_any_traffic() && (change.kind != regression::Kind::bound || change.figure != nullptr);
+  return where + head + ": " + worst + (is_of_one_run ? seed : "");
+}
+
+}  // namespace hearsay::report

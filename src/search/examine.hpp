@@ -1,0 +1,17 @@
+#pragma once
+
+// What `hearsay try` does after a failure: it shrinks the run, and confirms other failures that it meets on
+// the way.
+
+#include "search/tester.hpp"
+
+namespace hearsay::search {
+
+/// Returns the next new failure to examine, or null. Unless the search keeps going, only the first one
+/// counts.
+Counterexample* next_to_examine(Tester& tester);
+
+/// Examines that failure. Returns false if there is none.
+bool examine_next_failure(Tester& tester);
+
+}  // namespace hearsay::search

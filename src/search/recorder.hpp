@@ -1,0 +1,67 @@
+#pragma once
+
+// Collects the facts of the run that is being judged, and adds them to the record as a whole. So a part that
+// is saved at any moment has no half of a run, and a shard that goes on counts no run twice.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "search/try.hpp"
+#include "store/record/record.hpp"
+
+namespace hearsay::search {
+
+class Recorder {
+ public:
+  /// All arguments must outlive it.
+  Recorder(record::Record& record, std::uint32_t shard, runner::Runner& runner, TryListener& listener);
+
+  const record::Part& part() const { return part_; }
+  bool has(const record::Item& bug) const { return bugs_.contains(bug); }
+  bool has_new_failure() const { return !bugs_.empty() && bugs_.begin()->of == record::Item::Of::failure; }
+
+  /// Returns null if there is none.
+  record::Example* example_of(const record::Item& bug);
+
+  /// Notes the tests that should run, in their order.
+  void plan(const std::vector<std::string>& tests);
+
+  /// Notes that the user has not chosen a planned test.
+  void leave_out(const std::string& test);
+
+  /// Notes that a test has run, although the plan leaves it out.
+  void leave_uncounted(const std::string& test);
+  void want(const record::Item& item, const record::Wanted& wanted);
+  void set_conditions(const std::string& conditions) { record_.conditions = conditions; }
+  void set_pairs(std::uint64_t pairs) { record_.pairs = pairs; }
+
+  /// Returns the facts of the present run.
+  record::Facts& facts() { return facts_; }
+
+  /// Notes that the present run shows a signature.
+  void see(const record::Item& bug, const std::string& text, bool is_headline, const std::string& brief = "");
+
+  /// Gives a signature its example. If it had one, the place to look stays the same.
+  void explain(const record::Item& bug, const Test& row, record::Example example);
+
+  // After an interruption, these two drop the run, unless it has shown a new failure.
+  void end_test(const std::string& name, record::Test test);
+  void end_generated_run(std::uint64_t rounds, std::uint64_t work);
+
+  void finish(bool has_stopped);
+
+ private:
+  bool drops_the_run();
+  void tell(bool has_news);
+
+  record::Record& record_;
+  std::uint32_t shard_;
+  record::Part& part_;
+  runner::Runner& runner_;
+  TryListener& listener_;
+  std::set<record::Item> bugs_;  // The record has these.
+  record::Facts facts_;
+};
+
+}  // namespace hearsay::search

@@ -1,0 +1,35 @@
+#pragma once
+
+// Warnings that need two runs: the membership ends up right in both, but far later in one of them.
+
+#include <optional>
+#include <vector>
+
+#include "search/tester.hpp"
+
+namespace hearsay::search {
+
+class SlowMembership {
+ public:
+  explicit SlowMembership(Tester& tester) : tester_(tester) {}
+
+  /// Takes all tests, also those that the user has not chosen.
+  void plan(const std::vector<Test>& rows);
+
+  /// Looks at a fixed test that has passed. If that is suspicious, it makes the second run. If that one
+  /// fails, it takes the place of `run`.
+  void look_at(Confirmed& run);
+
+ private:
+  void compare_with_dead_machine(const Confirmed& frozen);
+  void try_longer_uptime(Confirmed& restart);
+  void warn_of_slow_detection(const Confirmed& run);
+  void note_dead_machine(const Confirmed& run);
+  std::optional<Confirmed> run_test(Test row);
+
+  Tester& tester_;
+  std::optional<Test> dead_machine_;   // It has not run yet.
+  std::optional<Duration> detection_;  // of a dead machine
+};
+
+}  // namespace hearsay::search

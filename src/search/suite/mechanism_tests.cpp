@@ -1,0 +1,177 @@
+// Tests in which one mechanism of gossip has to work, since the others cannot make up for it. A server that
+// lacks the mechanism may still be correct. So only a comparison with a baseline can judge them, and `try`
+// leaves them out.
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "search/suite/simple_tests.hpp"
+
+namespace hearsay::search {
+namespace {
+
+class MechanismTests {
+ public:
+  MechanismTests(const Subject& subject, const testgen::TestCase& blank, const std::vector<NodeId>& members)
+      : subject_(subject), blank_(blank), members_(members) {}
+
+  std::vector<Test> all() && {
+    add_tests_of_probes();
+    add_tests_of_news();
+    add_tests_of_restarts();
+    add_tests_of_rejoining();
+    if (!subject_.server().value().roles.empty()) add_test_of_roles();
+    return std::move(rows_);
+  }
+
+ private:
+  static constexpr Duration kDetect = kUsualDetection;
+
+  void add_tests_of_probes() {
+    add("short pauses",
+        "One node is paused again and again, each time too briefly to count as dead. It must refute each "
+        "suspicion.",
+        2, {pauses(6)})
+        .precedes_detection = true;
+    add("dead links", "The last node reaches only the first one. Probes and writes must go through that one.",
+        3,
+        {testgen::step_of("dead links", "partition",
+                          fmt::format("between = [{}, [{}]]", last_, fmt::join(middle_, ", ")), kSecond,
+                          6 * kDetect)});
+    add("no datagrams", "No datagram reaches one node. Probes and full exchanges must use TCP.", 2,
+        {testgen::step_of("firewall", "drop",
+                          fmt::format("probability = \"100%\"\nprotocol = \"udp\"\nto = {}", last_), kSecond,
+                          4 * kDetect)})
+        .if_idle = "no datagrams";
+  }
+
+  void add_tests_of_news() {
+    // Even a correct node would revive the dead one if old packets of it came late. A pause would keep those
+    // in a socket, and the machine of a killed process would retransmit them.
+    add("missed death", "A machine dies while another node is cut off. That one must catch up afterwards.", 4,
+        {testgen::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", last_), kSecond,
+                          9 * kDetect),
+         testgen::step_of("death", "power-off", fmt::format("nodes = {}", mortal_.front()), 2 * kDetect)});
+    add("stale news",
+        "One node is paused until it counts as dead. Some news of that arrives long after its return, and "
+        "must be rejected.",
+        3,
+        {testgen::step_of("freeze", "pause", of_last_, kSecond, 5 * kDetect / 2),
+         testgen::step_of("late link", "delay",
+                          fmt::format("delay = \"{}s\"\noptional = true\nfrom = {}\nto = {}",
+                                      7 * kDetect / kSecond, members_.front(), middle_.front()),
+                          kSecond, 3 * kDetect / 2)},
+        kDetect);
+    add("damaged news", "One in ten datagrams is corrupted, and must be rejected.", 2,
+        {testgen::step_of("damage", "corrupt", "probability = \"10%\"\nprotocol = \"udp\"", kSecond,
+                          4 * kDetect)})
+        .if_idle = "no datagrams";
+    const auto leavers = mortal_.end() - (mortal_.size() > 4 ? 2 : 1);
+    add("scale down",
+        "The last nodes are asked to leave. The others must notice that, and stop calling them.", 3,
+        {testgen::step_of("leave", "stop",
+                          fmt::format("nodes = [{}]", fmt::join(leavers, mortal_.end(), ", ")), kEarly)},
+        14 * kDetect);
+  }
+
+  void add_tests_of_restarts() {
+    add("seed crash",
+        "The first node is killed, and is down until it counts as dead. It must find the cluster again.", 2,
+        {restart(members_.front(), kEarly, 2 * kDetect)}, kDetect);
+    add("isolated restart",
+        "One node restarts behind a partition, and takes writes. It has only what it has saved.", 2,
+        {restart(last_, 2 * kDetect, kSecond),
+         testgen::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", last_), 2 * kDetect,
+                          3 * kDetect)})
+        .ends_at_any_phase = true;
+    const testgen::Step ageing = pauses(8);
+    add("aged restart",
+        "One node refutes several suspicions, and then restarts. It must overrule what the others remember "
+        "of it.",
+        2, {ageing, restart(last_, ageing.end(blank_.nodes) + kDetect / 2, 2 * kDetect)});
+  }
+
+  void add_tests_of_rejoining() {
+    const testgen::Step blip =
+        testgen::step_of("blip", "power-off", of_last_ + "\nstate = \"keep\"", kEarly, kSecond / 10);
+    add_blip("power blip",
+             "The last machine loses power for {a moment}, which no peer notices. It must catch up.", 2,
+             {blip}, kDetect);
+    add_blip(
+        "one-link blip",
+        "The last machine loses power for {a moment}, and then reaches only the first node. It must catch up "
+        "through that one.",
+        3,
+        {blip, testgen::step_of("dead links", "partition",
+                                fmt::format("between = [{}, [{}]]", last_, fmt::join(middle_, ", ")), kEarly,
+                                3 * kDetect)},
+        0);
+    add("graceful restart",
+        "The last node is asked to leave, and starts again with its data directory. It must rejoin.", 2,
+        {testgen::step_of("restart", "stop", of_last_ + "\nstate = \"keep\"", kEarly, kDetect / 2)}, kDetect);
+    add("missing route",
+        "The last node has no route to the others, so each send and connect fails at once. It must keep "
+        "trying.",
+        2,
+        {testgen::step_of("no route", "partition",
+                          fmt::format("between = [{}, \"*\"]\nhow = \"unreachable\"", last_), kSecond,
+                          5 * kDetect / 2)});
+  }
+
+  /// The first node mostly leads, and the other tests let only later ones die.
+  void add_test_of_roles() {
+    add("dead seed", "The first machine loses power permanently. Another node must take over its role.", 3,
+        {testgen::step_of("dead machine", "power-off", fmt::format("nodes = {}", members_.front()), kEarly)},
+        4 * kDetect);
+  }
+
+  testgen::Step pauses(std::uint64_t count) const {
+    testgen::Step step = testgen::step_of("pauses", "pause", of_last_, kSecond, 2 * kDetect / 5);
+    step.window.every = kDetect + 300 * kMillisecond;  // A round period would fall in step with timers.
+    step.limit = count;
+    return step;
+  }
+
+  static testgen::Step restart(NodeId node, Duration at, Duration down) {
+    return testgen::step_of("restart", "kill", fmt::format("nodes = {}\nstate = \"keep\"", node), at, down);
+  }
+
+  void add_blip(std::string_view name, const char* about, std::size_t least_members,
+                std::vector<testgen::Step> steps, Duration after) {
+    Test& row = add(name, about, least_members, std::move(steps), after);
+    row.precedes_detection = row.meets_a_write = true;
+  }
+
+  /// Clients write until so long `after` the last step.
+  Test& add(std::string_view name, const char* about, std::size_t least_members,
+            std::vector<testgen::Step> steps, Duration after = 0) {
+    const testgen::TestCase course = {.nodes = blank_.nodes, .steps = std::move(steps)};
+    Test& row = rows_.emplace_back(
+        server_test(subject_, blank_, name, about, course.steps_end() + after, course.steps, 20));
+    if (course.has(scenario::Effect::stops)) row.test.is_durable &= subject_.crash;
+    if (subject_.has_one_process()) row.why_not = "all nodes share one process";
+    if (members_.size() < least_members)
+      row.why_not = fmt::format("it needs at least {} members", least_members);
+    return row;
+  }
+
+  const Subject& subject_;
+  const testgen::TestCase& blank_;
+  const std::vector<NodeId>& members_;
+  std::vector<NodeId> mortal_ = mortal_among(members_, subject_, blank_.nodes);
+  // A cluster without such nodes leaves their tests out.
+  std::vector<NodeId> middle_ = members_.size() > 2 ? std::vector(members_.begin() + 1, members_.end() - 1)
+                                                    : std::vector{blank_.nodes};
+  NodeId last_ = members_.back();
+  std::string of_last_ = fmt::format("nodes = {}", last_);
+  std::vector<Test> rows_;
+};
+
+}  // namespace
+
+std::vector<Test> mechanism_tests(const Subject& subject, const testgen::TestCase& blank,
+                                  const std::vector<NodeId>& members) {
+  return MechanismTests(subject, blank, members).all();
+}
+
+}  // namespace hearsay::search

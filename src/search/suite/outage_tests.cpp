@@ -1,0 +1,194 @@
+// The table of tests in which nodes go down: which ones, in which way, when, for how long, and what follows.
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+#include "scenario/groups.hpp"
+#include "search/suite/simple_tests.hpp"
+#include "testgen/deaths.hpp"
+
+namespace hearsay::search {
+namespace {
+
+/// By then a node has written and counted more than it will in the rest of the test.
+constexpr Duration kLate = 30 * kSecond + 100 * kMillisecond;
+
+/// The second member counts only if nodes have roles. It then mostly has another one than the last member.
+enum class Who : std::uint8_t {
+  first,
+  second,
+  last,
+  last_two,
+  seeds,
+  primary,
+  any_mortal,
+  last_mortal,
+  mortal_before_last
+};
+
+/// The last member does this while the death is not yet detected.
+enum class Then : std::uint8_t { nothing, joins, restarts };
+
+/// After the last two, the node may stay outside. That takes the whole quiet time, and a second run.
+enum class Back : std::uint8_t { as_before, moved, emptied };
+
+struct OutageTest {
+  std::string_view name;
+  const char* step;
+  std::string_view kind;
+  Who who;
+  Duration at;
+  Duration seconds_down;  // With 0, the nodes stay down.
+  Duration during;        // Clients write for so long.
+  const char* about;
+  Then then = Then::nothing;
+  Back back = Back::as_before;
+};
+
+constexpr auto kOutageTests = std::to_array<OutageTest>({
+    {"leave", "leave", "stop", Who::any_mortal, kEarly, 0, 30 * kSecond,
+     "One node is asked to leave, and stays away."},
+    {kDeadMachine, "dead machine", "power-off", Who::last_mortal, kEarly, 0, 30 * kSecond,
+     "The last machine loses power permanently, and stops responding."},
+    {"dead primary", "dead primary", "power-off", Who::primary, kEarly, 0, 30 * kSecond,
+     "The primary loses power permanently. A node that an invariant names in \"needs_any\" must take over."},
+    {"quick restart", "restart", "kill", Who::last, kEarly, 1, 15 * kSecond,
+     "The last node is killed, and is back after {a second}."},
+    {"double restart", "restart", "kill", Who::last_two, kEarly, 1, 15 * kSecond,
+     "The last two nodes are killed, and are back after {a second}."},
+    {kLateRestart, "restart", "kill", Who::last, kLate, 1, 45 * kSecond,
+     "The last node is killed after a long uptime, and is back after {a second}."},
+    {"seed restart", "restart", "stop", Who::first, kEarly, 10, 30 * kSecond,
+     "The first node is stopped, and restarts with its data directory."},
+    {"late stop", "restart", "stop", Who::last, kLate, 1, 45 * kSecond,
+     "The last node is stopped after a long uptime, and is back after {a second}."},
+    {"seeds down", "outage", "kill", Who::seeds, kEarly, 60, kEarly + 80 * kSecond,
+     "All nodes that the others name are killed, and are down for {a minute}."},
+    {"seeds stopped", "restart", "stop", Who::seeds, kEarly, 20, 45 * kSecond,
+     "All nodes that the others name are stopped, and start again."},
+    {"death and join", "death", "kill", Who::mortal_before_last, kLate, 0, 50 * kSecond,
+     "A node is killed permanently. The last one joins before the others have detected that.", Then::joins},
+    {"death and kill", "death", "kill", Who::mortal_before_last, kLate, 0, 50 * kSecond,
+     "A node is killed permanently. The last one restarts before the others have detected that.",
+     Then::restarts},
+    {"new address", "move", "kill", Who::last, kEarly, 2, 15 * kSecond,
+     "The last node is killed, and comes back at another address.", Then::nothing, Back::moved},
+    {"empty folder", "replace", "power-off", Who::last, kEarly, 2, 15 * kSecond,
+     "The last machine loses power, and comes back with an empty data directory.", Then::nothing,
+     Back::emptied},
+    {"empty founder", "replace", "power-off", Who::second, kEarly, 2, 15 * kSecond,
+     "The second machine loses power, and comes back with an empty data directory.", Then::nothing,
+     Back::emptied},
+});
+
+struct OutageTests {
+  const Subject& subject;
+  const testgen::TestCase& blank;
+  const std::vector<NodeId>& members;
+
+  NodeId any_mortal() const {
+    const std::vector<NodeId> all = mortal_among(members, subject, blank.nodes);
+    const bool spares_first =
+        scenario::has_one_contact(subject.file.programs) && all.front() == 0 && all.size() > 1;
+    return all[faults::Draw(Key(blank.seed, "changes"))
+                   .number("victim", spares_first ? 1 : 0, all.size() - 1)];
+  }
+
+  /// Returns the first node without which an invariant with "needs_any" must still hold, if there is one.
+  std::vector<NodeId> primary() const {
+    for (const auto& [name, invariant] : subject.server().value().invariants)
+      for (const NodeId node : scenario::targets_among(subject.file.programs, blank.nodes))
+        if (invariant.needs_any && !scenario::selects(*invariant.needs_any, node) &&
+            !(invariant.needs_all && scenario::selects(*invariant.needs_all, node)) &&
+            cluster_of(scenario::server_of(subject.file.programs, node)).empty())
+          return {node};
+    return {};
+  }
+
+  /// Returns no node if the cluster is too small. A majority must outlast a death and its second step.
+  std::vector<NodeId> nodes_of(Who who) const {
+    using Nodes = std::vector<NodeId>;
+    switch (who) {
+      case Who::first:
+        return {std::min(scenario::targets_among(subject.file.programs, blank.nodes).front(),
+                         subject.seeds.empty() ? blank.nodes : subject.seeds.front())};
+      case Who::second:
+        return members.size() > 2 && !subject.server().value().roles.empty() ? Nodes{members[1]} : Nodes();
+      case Who::last:
+        return members.size() > 1 ? Nodes{members.back()} : Nodes();
+      case Who::last_two:
+        return members.size() > 2 ? Nodes(members.end() - 2, members.end()) : Nodes();
+      case Who::seeds:
+        return std::ranges::includes(subject.seeds, members) ? Nodes() : subject.seeds;
+      case Who::primary:
+        return primary();
+      case Who::any_mortal:
+        return {any_mortal()};
+      case Who::last_mortal:
+        return {mortal_among(members, subject, blank.nodes).back()};
+      case Who::mortal_before_last:
+        break;
+    }
+    if (members.size() < 4) return {};
+    return {mortal_among({members.begin() + 1, members.end() - 1}, subject, blank.nodes).back()};
+  }
+
+  bool fits(const OutageTest& test) const {
+    const bool needs_join = test.then == Then::joins || test.back == Back::emptied;
+    return !nodes_of(test.who).empty() && blank.nodes > (test.back == Back::as_before ? 1U : 2U) &&
+           (test.back != Back::moved ||
+            scenario::has_spare_addresses(subject.file.programs, subject.file.cluster.nodes)) &&
+           (!needs_join || faults::Stage{subject.file.programs, blank.nodes, 0, 0}.can_join());
+  }
+
+  /// FixedRows::aim moves a second step once it has measured the detection.
+  std::vector<testgen::Step> steps_of(const OutageTest& test) const {
+    const std::string keys = fmt::format(
+        "nodes = [{}]\nstate = \"{}\"\n{}", fmt::join(nodes_of(test.who), ", "),
+        test.back == Back::emptied ? "wipe" : "keep", test.back == Back::moved ? "address = \"new\"" : "");
+    std::vector steps = {
+        testgen::step_of(test.step, test.kind, keys, test.at,
+                         test.seconds_down == 0 ? std::nullopt : std::optional(test.seconds_down * kSecond))};
+    const std::string last = fmt::format("nodes = {}\n", members.back());
+    const Duration soon = test.at + 3 * kSecond;
+    if (test.then == Then::joins) steps.push_back(testgen::step_of("join", "join", last, soon));
+    if (test.then == Then::restarts)
+      steps.push_back(testgen::step_of("restart", "kill", last + "state = \"keep\"", soon, kSecond / 10));
+    return steps;
+  }
+
+  /// Without --crash, only the versions after a restart count. So a late one needs more writes.
+  Test row_of(const OutageTest& test) const {
+    Test row = server_test(subject, blank, test.name, test.about, test.during, steps_of(test),
+                           test.at == kLate && test.seconds_down > 0 ? 60 : 20);
+    row.test.is_durable &= subject.crash;
+    row.may_not_apply = true;
+    row.is_extra = test.back != Back::as_before;
+    row.races_detection = test.then != Then::nothing;
+    return row;
+  }
+};
+
+}  // namespace
+
+std::vector<NodeId> mortal_among(const std::vector<NodeId>& nodes, const Subject& subject, NodeId size) {
+  std::vector<NodeId> some = nodes;
+  std::erase_if(some, [&](NodeId node) {
+    return testgen::lost_group(subject.file.programs, size, {node}).has_value();
+  });
+  return some.empty() ? nodes : some;
+}
+
+std::vector<Test> outage_tests(const Subject& subject, const testgen::TestCase& blank,
+                               const std::vector<NodeId>& members) {
+  const OutageTests table = {subject, blank, members};
+  std::vector<Test> rows;
+  for (const OutageTest& test : kOutageTests)
+    if (table.fits(test)) rows.push_back(table.row_of(test));
+  return rows;
+}
+
+}  // namespace hearsay::search

@@ -1,0 +1,93 @@
+#include "search/suite/table.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "base/check.hpp"
+
+namespace hearsay::search {
+
+/// `try` tests a server in this order, which puts those first that find most bugs for their work.
+/// docs/contributing/benchmarks.md has the figures. A variant follows the test that it varies. The expensive
+/// tests come last.
+std::span<const TestEntry> all_tests() {
+  using enum UsedBy;
+  static constexpr auto kTests = std::to_array<TestEntry>({
+      {"calm", of_try, both},
+      {"partition", both, both},
+      {"dead machine", both},
+      {"dead primary", both},
+      {"rolling restart", of_try},
+      {"loss", both, both},
+      {"leave", of_try},
+      {"dead node", of_try},
+      {"restart", of_try},
+      {"crash", of_try, both},
+      {"old values", both},
+      {"many deletes", both},
+      {"missed deletes", both},
+      {"frozen node", of_try, both},
+      {"wrong clock", of_try},
+      {"seed restart", of_try},
+      {"slow links", of_try, both},
+      {"quick restart", of_try},
+      {"late restart", of_try},
+      {"late stop", of_try},
+      {"mixed faults", of_try, of_try},
+      {"double restart", of_try},
+      {"seeds down", of_try},
+      {"seeds stopped", of_try},
+      {"lost name", of_try},
+      {"timed actions", of_try},
+      {"action series", of_try},
+      {"role swaps", of_try},
+      {"late news", of_try},
+      {"late join", both},
+      {"death and join", of_try},
+      {"death and kill", of_try},
+      {"slow threads", of_try},
+      {"resets", of_try},
+      {"copies", of_try, both},
+      {"clock jump", of_try},
+      {"backlog", of_try},
+      {"half attached", of_try},
+      {"new address", of_try},
+      {"empty folder", both},
+      {"empty founder", of_try},
+      {"slow actions", of_try},
+      {"action overlap", of_try},
+      {"flapping", of_try},
+      {"turnover", of_try},
+      {"short pauses", standard},
+      {"dead links", standard},
+      {"no datagrams", standard},
+      {"missed death", standard},
+      {"stale news", standard},
+      {"damaged news", standard},
+      {"scale down", standard},
+      {"seed crash", standard},
+      {"isolated restart", standard},
+      {"aged restart", standard},
+      {"power blip", standard},
+      {"one-link blip", standard},
+      {"graceful restart", standard},
+      {"missing route", standard},
+      {"dead seed", standard},
+      {"old and new", of_try, of_try},
+      {"upgrade", of_try, of_try},
+      {"graceful upgrade", of_try, of_try},
+      {"rollback", of_try, of_try},
+      {"crash rounds", none, both},
+      {"many writes", none, both},
+      {"search", of_try, of_try},
+  });
+  return kTests;
+}
+
+const TestEntry& entry_of(std::string_view name) {
+  const auto found = std::ranges::find(all_tests(), name, &TestEntry::name);
+  HEARSAY_CHECK(found != all_tests().end(), "each test has an entry");
+  return *found;
+}
+
+}  // namespace hearsay::search

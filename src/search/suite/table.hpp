@@ -1,0 +1,25 @@
+#pragma once
+
+// The one list of all tests, and who runs each. The other files of this folder build their steps.
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+namespace hearsay::search {
+
+/// Whether `try` runs a test, the standard suite has it, or both.
+enum class UsedBy : std::uint8_t { none, of_try, standard, both };
+
+struct TestEntry {
+  std::string_view name;
+  UsedBy servers;
+  UsedBy maelstrom = UsedBy::none;
+};
+
+std::span<const TestEntry> all_tests();
+
+/// The list must have that name.
+const TestEntry& entry_of(std::string_view name);
+
+}  // namespace hearsay::search

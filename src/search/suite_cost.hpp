@@ -1,0 +1,50 @@
+#pragma once
+
+// Measures what `check` will cost for a suite.
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "runner/runner.hpp"
+
+namespace hearsay::search {
+
+struct SuiteCost {
+  struct Runs {
+    std::uint64_t count = 0;
+    Duration time = 0;  ///< The processor time of Hearsay and the nodes.
+  };
+
+  Runs baseline = {};
+  Runs check = {};  ///< If nothing looks worse.
+  std::map<std::string, Duration> costly_polls =
+      {};  ///< The periods of the requests, if those are most of the work.
+};
+
+class SuiteCostMeter {
+ public:
+  explicit SuiteCostMeter(runner::Runner& runner) : runner_(runner) {}
+
+  /// Runs a scenario once. It runs the first one again, with less polling.
+  void measure(scenario::Scenario scenario);
+
+  std::size_t measured() const { return samples_.size(); }
+
+  /// Returns the cost of a suite with so many scenarios. Those that are not measured count as average ones.
+  SuiteCost cost_of(std::size_t scenarios) const;
+
+ private:
+  struct Sample {
+    Duration time;
+    std::uint64_t work;
+    std::uint32_t first_runs;
+    bool is_in_real_time;
+  };
+
+  runner::Runner& runner_;
+  std::vector<Sample> samples_;
+  std::map<std::string, Duration> costly_polls_;
+};
+
+}  // namespace hearsay::search

@@ -1,0 +1,32 @@
+#include "search/timer_period.hpp"
+
+#include <algorithm>
+#include <numeric>
+
+namespace hearsay::search {
+
+Duration period_of_timers(const std::vector<metrics::Journal::Message>& sent) {
+  constexpr std::ptrdiff_t kStep = 30;
+  std::vector<std::size_t> packets(kTimeToSeeTimers / kSecond);
+  std::vector<std::size_t> bytes = packets;
+  for (const metrics::Journal::Message& each : sent)
+    if (const auto second = static_cast<std::size_t>(each.sent / kSecond); second < packets.size()) {
+      ++packets[second];
+      bytes[second] += each.body.size();
+    }
+  const auto is_level = [](const std::vector<std::size_t>& by_second, std::ptrdiff_t window) {
+    std::vector<std::size_t> sums;
+    // The first window has the greetings.
+    for (auto from = by_second.begin() + kStep; by_second.end() - from >= window; ++from)
+      sums.push_back(std::reduce(from, from + window));
+    std::ranges::sort(sums);
+    const std::size_t edge = sums.size() / 10;  // A timer that drifts misses a few windows.
+    return 5 * sums[edge] >= 4 * sums[sums.size() - 1 - edge];
+  };
+  std::ptrdiff_t period = kStep;
+  while (period < std::ssize(packets) / 2 && !(is_level(packets, period) && is_level(bytes, period)))
+    period += kStep;
+  return period * kSecond;
+}
+
+}  // namespace hearsay::search

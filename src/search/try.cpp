@@ -1,0 +1,32 @@
+#include "search/try.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "search/examine.hpp"
+#include "search/tester.hpp"
+#include "search/turns.hpp"
+
+namespace hearsay::search {
+
+Counterexample* Trial::first_new() {
+  const auto found = std::ranges::find_if(failures, &Counterexample::is_new);
+  return found == failures.end() ? nullptr : &*found;
+}
+
+Trial try_program(runner::Runner& runner, const TryPlan& plan, record::Record& record,
+                  TryListener& listener) {
+  Recorder recorder(record, plan.shard.value_or(Shard{}).number, runner, listener);
+  Trial trial;
+  runner::CountingRunner counting(runner, trial.effort);
+  Tester tester = {counting, plan, listener, recorder, trial};
+  take_turns(tester);
+  listener.advanced(1);
+  const bool is_finished = tester.must_stop() || !runner.interrupted();
+  while (examine_next_failure(tester)) {
+  }
+  if (is_finished) recorder.finish(tester.must_stop());
+  return trial;
+}
+
+}  // namespace hearsay::search

@@ -1,0 +1,133 @@
+#pragma once
+
+// Which faults a user's program survives.
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/shard.hpp"
+#include "runner/progress.hpp"
+#include "runner/runner.hpp"
+#include "search/suite/test.hpp"
+#include "store/record/record.hpp"
+#include "triage/shrink.hpp"
+
+namespace hearsay::search {
+
+struct TryPlan {
+  Subject subject;
+  std::uint64_t seed = 1;
+
+  // With neither of these, the search does the usual amount of work for the kind of program.
+  std::optional<Duration> time = {};         ///< of the wall clock, to look for failures
+  std::optional<std::uint64_t> rounds = {};  ///< the most runs of the search
+
+  bool keeps_going = false;  ///< after a failure
+
+  /// The search makes only the runs of this shard. Without virtual time, it then throws CannotRun.
+  std::optional<Shard> shard = {};
+  /// The signature of a warning. The trial then passes over failures, and ends as soon as that has come.
+  std::string warning = {};
+  std::string conditions = {};         ///< See record::Record.
+  std::vector<std::string> only = {};  ///< If it is not empty, only the tests with these names run.
+
+  bool has(std::string_view test) const { return only.empty() || std::ranges::count(only, test) > 0; }
+};
+
+/// What it takes to examine the first run with a signature. The record has its example.
+struct Counterexample {
+  Test row;  ///< as it ran, but without a budget, unless a flood has spent that
+  record::Item bug = {};
+  bool names_a_symptom = false;         ///< so other bugs may have its signature
+  std::optional<Duration> waited = {};  ///< the longest quiet time after which it was still there
+  bool has_untested_blame = false;      ///< The smallest run then gives the example its text and its kind.
+  std::uint64_t work = 0;               ///< of the run that failed
+  std::shared_ptr<const metrics::Outcome> outcome = {};  ///< of that run, until the failure is examined
+  std::string stem = {};                                 ///< of the signature
+  std::string original = {};                             ///< The scenario of the run that failed.
+  bool can_shrink = true;
+  bool has_run = true;  ///< false: the cluster did not form, so the scenario throws CannotRun
+
+  bool is_examined = false;
+  std::optional<triage::Smallest> smallest = {};
+  triage::ShrinkNotes notes = {};
+  std::uint64_t work_left = 0;  ///< What shrinking has left of its budget for the report.
+  metrics::Finding finding = {};
+  std::uint64_t run = 0;  ///< The failures of one run have the same number.
+  /// A fixed test has shown a signature that has an example already. This one is recorded only if it needs
+  /// other steps.
+  std::optional<record::Example> further = {};
+  std::set<std::string> symptoms = {};  ///< The other signatures for which this failure stands.
+  bool is_joined = false;               ///< An earlier failure stands for this one.
+
+  record::Item key_of_example() const {
+    return further ? record::Item{record::Item::Of::evidence, bug.name + " / " + row.name} : bug;
+  }
+  bool is_new() const { return bug.of == record::Item::Of::failure; }
+};
+
+/// Hears of each change of the record.
+class TryListener : public runner::Listener {
+ public:
+  /// A run of this row shows a signature for the first time. The listener may say in its example where to
+  /// look.
+  virtual void found(const record::Item& /*bug*/, const Test& /*row*/, record::Example& /*example*/) {}
+
+  /// The record has one more run. It `has_news` if a test has ended, a signature has come, or the search is
+  /// over.
+  virtual void recorded(bool /*has_news*/) {}
+
+  /// May add something to the run that plays the smallest scenario of a failure. `examined` comes next.
+  virtual runner::Run playing(const runner::Run& world) { return world; }
+
+  /// A new failure has got its thresholds and its smallest run, as far as there are any.
+  virtual void examined(const Counterexample& /*failure*/, record::Example& /*example*/) {}
+
+  /// A signature has turned out to be a further symptom of a failure that was examined.
+  virtual void joined(record::Example& /*symptom*/, const record::Example& /*failure*/) {}
+
+  /// The program is slow. A sentence says what the other runs will cost.
+  virtual void takes_long(const std::string& /*sentence*/) {}
+
+  /// This share of the planned work is done.
+  virtual void advanced(double /*share*/) {}
+
+  /// About this share of the shrinking of one failure is done. `examined` ends that.
+  virtual void shrinks(double /*share*/) {}
+};
+
+/// What this process knows besides the record.
+struct Trial {
+  bool has_virtual_time = false;               ///< else each run takes seconds, and there is no search
+  std::vector<Counterexample> failures = {};   ///< in the order in which they came
+  metrics::Effort effort = {};                 ///< It counts the runs whose results were used.
+  std::map<std::string, Duration> spent = {};  ///< The wall time of each test, by its name.
+
+  /// The first failure that [[known]] does not accept; null: there is none.
+  Counterexample* first_new();
+};
+
+/// Runs the program on each fixed row, and searches in between, until a new failure comes or the budget is
+/// spent. It adds each run to the record as a whole, or not at all. The record may have the part of this
+/// shard from an earlier start, and no other part. Throws what the run of a fixed row threw, and InputError
+/// if `only` names no test of this program.
+Trial try_program(runner::Runner& runner, const TryPlan& plan, record::Record& record, TryListener& listener);
+
+inline constexpr std::uint64_t kToExamine = 400'000;  // The steps of work to shrink and explain one failure.
+
+/// Shrinking tries so many candidates, whatever they cost. Saving a large run costs even more.
+inline constexpr std::uint32_t kLeastCandidates = 40;
+
+/// Finds how much a failure takes, and its smallest run. It adds them to the example.
+/// Without `work`, it only finds the story of the run as it is.
+void examine(runner::Runner& runner, const Subject& subject, Counterexample& failure,
+             record::Example& example, TryListener& listener, std::uint64_t work,
+             const triage::ShrinkLessons& lessons = {});
+
+}  // namespace hearsay::search

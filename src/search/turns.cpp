@@ -1,0 +1,182 @@
+#include "search/turns.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <deque>
+#include <iterator>
+#include <optional>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "search/examine.hpp"
+#include "search/fixed_rows.hpp"
+#include "search/search.hpp"
+#include "search/suite/profile.hpp"
+
+namespace hearsay::search {
+namespace {
+
+class Turns final : private runner::Watch {
+ public:
+  explicit Turns(Tester& tester) : tester_(tester), rows_(tester) {}
+
+  void run() {
+    const runner::Stopwatch stopwatch;
+    std::optional<std::vector<Test>> rows = rows_.begin();
+    tester_.trial.spent[std::string(kCalm)] = stopwatch.passed();
+    if (!rows) return;
+    for (const Test& row : *rows) size_of_rows_ += row.size();
+    const auto dear = std::ranges::find(*rows, true, &Test::is_extra);
+    const auto later =
+        std::find_if(std::reverse_iterator(dear), rows->rend(), std::mem_fn(&Test::is_early)).base();
+    run_rows({rows->begin(), later});
+    rows_.aim({later, rows->end()});
+    if (tester_.trial.has_virtual_time && tester_.plan.has(kSearch)) search_.emplace(tester_);
+    run_rows({later, dear}, runs_before_row());
+    if (search_) search_->grant_half_time();
+    search();
+    if (!tester_.must_stop()) run_rows({dear, rows->end()});
+    if (!search_) return;
+    search_->go_on_after_rows(rows_.work());
+    search();
+  }
+
+ private:
+  /// The dearer a run of the program is, the fewer generated runs keep a simple test waiting. A search that
+  /// keeps going makes all runs anyway, so the simple tests come before the long wait for any generated
+  /// failure.
+  std::size_t runs_before_row() const {
+    constexpr std::uint64_t kMost = 5;
+    if (tester_.plan.keeps_going) return 0;
+    return std::min(
+        kMost, tester_.subject.profile().work_before_row / std::max<std::uint64_t>(tester_.calm_work, 1));
+  }
+
+  /// Runs these rows, and so many runs of the search before each.
+  void run_rows(std::span<const Test> rows, std::size_t before_each = 0) {
+    const std::vector<Turn> drawn = search_ ? search_->draw(before_each * rows.size()) : std::vector<Turn>();
+    std::vector<Turn> turns;
+    auto next = drawn.begin();
+    for (const Test& row : rows) {
+      for (std::size_t i = 0; i < before_each && next != drawn.end(); ++i) turns.push_back(*next++);
+      turns.push_back({row});
+    }
+    run_all(std::move(turns));
+  }
+
+  void search() {
+    constexpr std::size_t kAtATime = 64;
+    while (search_ && search_->goes_on()) run_all(search_->draw(kAtATime));
+  }
+
+  /// If the search keeps going, a failure is shrunk at once, unless shrinking has had more work than the
+  /// tests.
+  bool is_time_to_shrink() {
+    return tester_.plan.keeps_going && tester_.work_of_shrinking <= work_ &&
+           next_to_examine(tester_) != nullptr;
+  }
+
+  void run_all(std::vector<Turn> turns) {
+    turns_ = std::move(turns);
+    for (;;) {
+      while (is_time_to_shrink()) examine_next_failure(tester_);
+      if (turns_.empty() || tester_.has_stopped_here() || tester_.runner.interrupted()) return;
+      const std::size_t taken = run_until_a_pause();
+      turns_.erase(turns_.begin(), turns_.begin() + static_cast<std::ptrdiff_t>(taken));
+    }
+  }
+
+  /// A turn is judged and told as soon as it and those before it have ended. Meanwhile the next ones run.
+  /// Returns how many were judged.
+  std::size_t run_until_a_pause() {
+    has_failed_ = tester_.must_stop();
+    std::vector<scenario::Scenario> scenarios;
+    loans_.clear();
+    for (Turn& turn : turns_) {
+      turn.request = turn.round ? tester_.confirmer.request_for(Purpose::generated, Search::ending_of(turn))
+                                : tester_.confirmer.request_for(Purpose::fixed_test);
+      scenarios.push_back(harness::prepare(scenario_of(turn.row, tester_.subject), turn.request));
+      loans_.emplace_back(tester_.confirmer.memory());
+    }
+    runner::ProgressLine line(tester_.listener);
+    std::size_t taken = 0;
+    const auto take = [&, computed_long = tester_.confirmer.computes_long()](std::size_t i,
+                                                                             runner::Runs run) {
+      const runner::Stopwatch stopwatch;
+      const Duration of_first_run = run.spent;
+      if (loans_[i].is_outdated()) run = skips(i) ? runner::Runs() : run_again(scenarios[i]);
+      if (tester_.runner.interrupted()) return false;
+      taken = i + 1;
+      const bool is_needed = !skips(i);
+      if (is_needed && run.outcome && run.outcome->programs) work_ += run.outcome->programs->work;
+      if (is_needed) tester_.runner.count(run);
+      if (!turns_[i].round)
+        rows_.take(turns_[i].row, turns_[i].request, std::move(run));
+      else if (!has_failed_)
+        search_.value().take(turns_[i], std::move(run));
+      tester_.trial.spent[turns_[i].row.name] += of_first_run + stopwatch.passed();
+      if (!turns_[i].round) size_done_ += turns_[i].row.size();
+      has_failed_ = tester_.must_stop();
+      if (tester_.has_stopped_here() || is_time_to_shrink() ||
+          tester_.confirmer.computes_long() != computed_long)
+        return false;
+      announce(i + 1, line);
+      return true;
+    };
+    announce(0, line);
+    tester_.runner.uncounted().run_each(scenarios, take, *this);
+    return taken;
+  }
+
+  runner::Runs run_again(scenario::Scenario scenario) {
+    search::Memory::Loan loan(tester_.confirmer.memory());
+    return tester_.runner.uncounted().run({std::move(scenario)}, loan);
+  }
+
+  void announce(std::size_t index, runner::ProgressLine& line) {
+    if (index >= turns_.size() || skips(index)) return;
+    const double of_rows = static_cast<double>(size_done_ + 1) / static_cast<double>(size_of_rows_ + 1);
+    tester_.listener.advanced(search_                          ? search_->share_done(rows_.work(), of_rows)
+                              : tester_.trial.has_virtual_time ? of_rows / 2
+                                                               : of_rows);
+    const Turn& turn = turns_[index];
+    announced_ = turn.round ? fmt::format("searching: {} runs done", *turn.round) : "trying " + turn.row.name;
+    since_announced_ = {};
+    turn.round ? line.say(announced_) : line.say_now(announced_);
+  }
+
+  /// A run that takes long shows how far it has come.
+  void progress(const engine::Progress& progress) override {
+    if (since_announced_.passed() >= 2 * kSecond)
+      tester_.listener.progress(
+          fmt::format("{}; at {}s, {} messages", announced_, progress.now / kSecond, progress.sent));
+  }
+
+  bool skips(std::size_t index) override {
+    return turns_[index].round && (has_failed_ || search_.value().skips());
+  }
+
+  bool may_skip(std::size_t index) override { return turns_[index].round.has_value(); }
+  metrics::Memory& memory_of(std::size_t index) override { return loans_[index]; }
+
+  Tester& tester_;
+  FixedRows rows_;
+  std::optional<Search> search_;
+  std::string announced_;
+  runner::Stopwatch since_announced_;
+  std::uint64_t size_of_rows_ = 0;
+  std::uint64_t size_done_ = 0;
+  std::uint64_t work_ = 0;                  // The turns so far have taken this work.
+  std::vector<Turn> turns_;                 // that run now
+  std::deque<search::Memory::Loan> loans_;  // Each of those turns has one.
+  std::atomic<bool> has_failed_ = false;    // so that the search ends. Runs read it from their threads
+};
+
+}  // namespace
+
+void take_turns(Tester& tester) { Turns(tester).run(); }
+
+}  // namespace hearsay::search

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "base/ids.hpp"
+
+namespace hearsay::batch {
+
+/// A version that reaches a node, in 8 bytes since there are millions of them.
+class Arrival {
+ public:
+  /// `offset` microseconds after the beginning of a window; less than 2^16.
+  Arrival(std::uint32_t offset, Slot version, NodeId to)
+      : bits_(std::uint64_t{offset} << 48 | std::uint64_t{version} << 28 | to) {}
+  Arrival() = default;
+
+  std::uint32_t offset() const { return static_cast<std::uint32_t>(bits_ >> 48); }
+  Slot version() const { return static_cast<Slot>(bits_ >> 28 & ((1U << 20) - 1)); }
+  NodeId to() const { return static_cast<NodeId>(bits_ & (kMaxNodes - 1)); }
+
+ private:
+  std::uint64_t bits_ = 0;
+};
+
+/// Sorts arrivals by their offsets. `spare` is memory for the sort.
+void sort(std::vector<Arrival>& arrivals, std::vector<Arrival>& spare);
+
+}  // namespace hearsay::batch

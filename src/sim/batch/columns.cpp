@@ -1,0 +1,473 @@
+// Time advances in short spans. In each span, nodes first send what is due, then messages arrive, then nodes
+// learn. A span is so short that a message that is sent because a node learned something in the span arrives
+// after the span. So the order inside a span changes nothing, and each step handles hundreds of messages at
+// once.
+
+#include "sim/batch/columns.hpp"
+
+#include <algorithm>
+#include <array>
+#include <bit>
+#include <limits>
+#include <set>
+#include <string_view>
+
+#include "base/bytes.hpp"
+#include "base/sparse.hpp"
+#include "base/wide.hpp"
+#include "faults/heal.hpp"
+#include "faults/node_control.hpp"
+#include "gossip/engine/finish.hpp"
+#include "gossip/engine/network.hpp"
+#include "gossip/engine/timers.hpp"
+#include "sim/batch/calendar.hpp"
+#include "sim/batch/rounds.hpp"
+#include "sim/batch/targets.hpp"
+
+namespace hearsay::batch {
+namespace {
+
+constexpr std::size_t kMostSenders = 256;  // in one batch
+
+Schedule schedule_of(const scenario::Gossip& gossip) {
+  const auto interval = gossip.get<Duration>("interval");
+  return {.first = gossip.get<std::string>("first") == "at-once" ? 0 : interval,
+          .interval = interval,
+          .rounds = static_cast<std::uint32_t>(gossip.get<std::uint64_t>("rounds"))};
+}
+
+/// Messages of a batch that need not travel.
+struct Certain {
+  std::uint64_t count = 0;
+  std::uint32_t latest = 0;  ///< when the last one arrives
+};
+
+/// Marks the messages that must travel. Faults dropped some of the others. The rest arrive before `horizon`
+/// at nodes that already hold the version. `horizon` and the latest arrival count from `first`.
+HEARSAY_WIDE Certain find_certain(const Batch& batch, Tick first, std::uint32_t horizon,
+                                  const std::uint8_t* known, std::uint8_t* travels) {
+  const Fate* const fate = batch.fate().data();
+  const Tick* const at = batch.at().data();
+  const std::uint32_t* const delay = batch.delay().data();
+  const std::size_t size = batch.size();  // a local: else compilers think that the loop changes it
+  std::uint32_t count = 0;
+  std::uint32_t latest = 0;
+  for (std::size_t i = 0; i < size; ++i) {
+    const std::uint32_t arrives = static_cast<std::uint32_t>(at[i] - first) + delay[i];
+    const std::uint32_t goes_on = fate[i] == kGoesOn ? 1 : 0;
+    const std::uint32_t certain = goes_on & known[i] & static_cast<std::uint32_t>(arrives < horizon);
+    travels[i] = static_cast<std::uint8_t>(goes_on ^ certain);
+    count += certain;
+    latest = std::max(latest, (0 - certain) & arrives);
+  }
+  return {count, latest};
+}
+
+class Columns final : private faults::NodeControl {
+ public:
+  Columns(const scenario::Scenario& scenario, const engine::World& world, engine::Observer& observer)
+      : scenario_(scenario),
+        observer_(observer),
+        fanout_(static_cast<std::uint32_t>(scenario.gossip.get<std::uint64_t>("fanout"))),
+        schedule_(schedule_of(scenario.gossip)),
+        network_(scenario, world),
+        ledger_(engine::make_ledger(scenario)),
+        end_(scenario::last_deadline(scenario)),
+        heal_(engine::heal_of(scenario)),
+        rounds_(schedule_),
+        calendar_(window_bits()),
+        targets_(scenario.seed, scenario.cluster.nodes),
+        tries_(scenario),
+        down_(scenario.cluster.nodes),
+        was_down_(scenario.cluster.nodes),
+        counts_from_(scenario.cluster.nodes),
+        pulse_(observer) {}
+
+  /// Whether the accelerator supports the scenario.
+  bool takes() const {
+    constexpr Duration kShortestSpan = 64;
+    constexpr std::uint32_t kMostRounds = 1'000;
+    return !network_.faults().may_remember() && reaction() >= kShortestSpan &&
+           schedule_.rounds <= kMostRounds && end_ < Rounds::kLongest;
+  }
+
+  metrics::Outcome run() {
+    observer_.ready({});
+    while (!done() && !interrupted_ && step()) continue;
+    observer_.progress(progress());
+    const Tick now = interrupted_ ? now_ : done() ? std::max(ledger_.last_settled(), healed_) : end_;
+    return engine::finish(scenario_, network_, ledger_, now, interrupted_);
+  }
+
+ private:
+  bool done() const {
+    return ledger_.opened() == scenario_.publish.versions && ledger_.settled() && heal_ == kNever;
+  }
+
+  /// The least time from when a node learns a version until its first message about it can arrive.
+  Duration reaction() const { return schedule_.first + network_.least_latency(); }
+
+  unsigned window_bits() const {
+    constexpr unsigned kMost = 13;  // so that the processor's caches hold what arrives in a window
+    return std::min(kMost, static_cast<unsigned>(std::bit_width(static_cast<std::uint64_t>(reaction()))) - 1);
+  }
+
+  Tick next_action() const { return std::min(network_.faults().next_action(), heal_); }
+  Tick next_publish() const {
+    if (ledger_.opened() == scenario_.publish.versions) return kNever;
+    return (static_cast<Tick>(ledger_.opened()) + 1) * scenario_.publish.interval;
+  }
+  Tick next_try() const { return due_tries_.empty() ? kNever : due_tries_.begin()->at; }
+  Tick next_deadline() const { return passed_ == ledger_.opened() ? kNever : ledger_.deadline(passed_) + 1; }
+
+  /// False: the run has come to its end.
+  bool step() {
+    const Tick next = std::min(
+        {next_action(), rounds_.next().at, next_publish(), next_try(), next_deadline(), calendar_.next()});
+    const Tick begin = std::max(now_, next);
+    if (begin > end_) return false;
+    if (next_action() <= begin) act(begin);
+    // A try that failed may be followed by another one at once.
+    const Tick last = std::min({calendar_.end_of(begin), begin + reaction() - 1, next_action() - 1, end_,
+                                unanswered_.empty() ? kNever : std::max(begin, unanswered_.begin()->at)});
+    // What is due in a single instant is sent after its arrivals.
+    if (last > begin) send(last);
+    look_for_answers(last);
+    arrive(last);
+    send(last);
+    pass_deadlines(last);
+    now_ = last + 1;
+    return true;
+  }
+
+  // What happens to nodes.
+
+  void act(Tick now) {
+    now_ = now;
+    network_.faults().act(now, *this, !ledger_.settled());
+    ledger_.commit_due(now);
+    if (heal_ <= now) {
+      ledger_.healed(now);
+      healed_ = now;
+      heal_ = kNever;
+    }
+    for (const Slot version : ledger_.unsettled()) settle_if_over(version, now);
+    note_work(0);
+  }
+
+  void note_work(std::uint64_t messages) {
+    interrupted_ = interrupted_ || pulse_.interrupted(messages, [this] { return progress(); });
+  }
+
+  bool is_up(NodeId node) const override { return !down_.test(node); }
+
+  bool kill(NodeId node, bool wipe) override {
+    if (down_.test(node)) return false;
+    down_.set(node);
+    was_down_.set(node);
+    ++downs_;
+    ledger_.down(node, now_, network_.faults().acting());
+    if (wipe) ledger_.wiped(node);
+    return true;
+  }
+
+  bool restart(NodeId node) override {
+    if (!down_.test(node)) return false;
+    down_.clear(node);
+    --downs_;
+    counts_from_.put(node, now_);
+    ledger_.up(node, now_);
+    return true;
+  }
+
+  void pause(NodeId) override { refuse(); }
+  void resume(NodeId) override { refuse(); }
+  void slow(NodeId, faults::Slowness&) override { refuse(); }
+  void unslow(NodeId, faults::Slowness&) override { refuse(); }
+  void skew(NodeId, double) override { refuse(); }
+  void unskew(NodeId, double) override { refuse(); }
+  static void refuse() { HEARSAY_CHECK(false, "the accelerator took a fault that it is not made for"); }
+
+  /// Whether a node has the rounds of what it learned at `learned`: it loses them when it goes down.
+  bool has_rounds(NodeId node, Tick learned) const {
+    return is_up(node) && (counts_from_.empty() || learned >= counts_from_[node]);
+  }
+
+  // The life of a message: see gossip/engine/message.cpp for the same, one message at a time.
+
+  /// Sends all that is due at `last` or before.
+  void send(Tick last) {
+    while (!interrupted_) {
+      const Rounds::Due due = rounds_.next();
+      const Tick until = std::min(last, due.at - 1);
+      if (next_publish() <= std::min(until, next_try()))
+        publish();
+      else if (next_try() <= until)
+        try_again();
+      else if (due.at <= last)
+        send_round(due, last);
+      else
+        return;
+    }
+  }
+
+  void publish() {
+    const Tick at = next_publish();
+    const auto version = static_cast<Version>(ledger_.opened()) + 1;
+    const Slot slot = ledger_.open(version, at);
+    rounds_.open(at);
+    last_.push_back(at);
+    network_.faults().unsettled();
+    observer_.published(version);
+    tell_cluster(slot, at, 0);
+  }
+
+  void try_again() {
+    const Try next = due_tries_.extract(due_tries_.begin()).value();
+    tell_cluster(next.version, next.at, next.number);
+  }
+
+  void tell_cluster(Slot version, Tick at, Round number) {
+    tries_.begin(version, at, number);
+    batch_.start(version, ledger_.version(version), number, scenario_.publish.fanout, kInitiator, 0, at);
+    send_batch(1);
+  }
+
+  /// Finds out which of the initiator's messages fail. This is not known yet for a message that arrives after
+  /// faults have acted on nodes again.
+  void await_answers(const Batch& batch) {
+    for (std::size_t i = 0; i < batch.size(); ++i) {
+      const Tick arrives = batch.at()[i] + batch.delay()[i];
+      const bool known = arrives < next_action();
+      const bool unheard =
+          (batch.marks(i) & kUnanswered) != 0 || network_.faults().cuts(batch.to()[i], kInitiator, arrives);
+      if (batch.fate()[i] != kGoesOn)
+        fail_try(batch.what(), batch.at()[i]);
+      else if (unheard || (known && !is_up(batch.to()[i])))
+        fail_try(batch.what(), arrives);
+      else if (!known)
+        unanswered_.insert({arrives, batch.what(), batch.to()[i]});
+    }
+  }
+
+  void look_for_answers(Tick last) {
+    for (; !unanswered_.empty() && unanswered_.begin()->at <= last; unanswered_.erase(unanswered_.begin())) {
+      const auto [at, version, to] = *unanswered_.begin();
+      if (!is_up(to)) fail_try(version, at);
+    }
+  }
+
+  void fail_try(Slot version, Tick at) {
+    const auto next = tries_.fail(version, at, ledger_.deadline(version));
+    if (next) due_tries_.insert({next->at, version, next->number});
+  }
+
+  /// Sends the messages of some nodes that have this round at `last` or before. No window of a fault opens or
+  /// closes between them.
+  void send_round(const Rounds::Due& due, Tick last) {
+    const Tick until = std::min(last, network_.faults().open_until(due.at) - 1);
+    const Duration offset = schedule_.offset(due.round);
+    std::size_t taken = 0;
+    rounds_.take(due, until, kMostSenders, [&](NodeId node, Tick learned) {
+      from_[taken] = node;
+      at_[taken++] = learned + offset;
+    });
+    const std::size_t senders = keep_senders_with_rounds(taken, offset);
+    if (senders == 0) return settle_if_over(due.version, due.at);
+    batch_.start(due.version, ledger_.version(due.version), due.round, fanout_,
+                 std::span(from_).first(senders), std::span(life_).first(senders),
+                 std::span(at_).first(senders));
+    send_batch(senders);
+  }
+
+  /// Removes the senders that lost their rounds, and looks up the lives of the others. Returns how many are
+  /// left.
+  std::size_t keep_senders_with_rounds(std::size_t senders, Duration offset) {
+    std::fill_n(life_.begin(), senders, 0);
+    if (downs_ == 0 && counts_from_.empty()) return senders;
+    marks_.resize(senders);
+    was_down_.test(std::span(from_).first(senders), marks_.data());
+    std::size_t kept = senders;
+    for_each_nonzero(marks_, [&](std::size_t i) {
+      life_[i] = ledger_.life(from_[i]);
+      if (has_rounds(from_[i], at_[i] - offset)) return;
+      at_[i] = kNever;
+      kept = std::min(kept, i);
+    });
+    for (std::size_t i = kept; i < senders; ++i) {
+      from_[kept] = from_[i];
+      life_[kept] = life_[i];
+      at_[kept] = at_[i];
+      kept += at_[i] != kNever ? 1 : 0;
+    }
+    return kept;
+  }
+
+  void send_batch(std::size_t senders) {
+    targets_.address(batch_, senders);
+    network_.judge(batch_);
+    if (batch_.from()[0] == kInitiator) await_answers(batch_);
+    leave(batch_);
+    while (const Batch* copies = network_.next_copies()) leave(*copies);
+    settle_if_over(batch_.what(), batch_.at().back());
+    note_work(batch_.size());
+  }
+
+  /// Most messages tell a node a version that it holds already. If nothing can happen to the node before the
+  /// message arrives, the message surely arrives and changes nothing. So it need not travel.
+  void leave(const Batch& batch) {
+    const Slot version = batch.what();
+    ledger_.sent(batch, {&version, 1});
+    known_.resize(batch.size());
+    travels_.resize(batch.size());
+    ledger_.holders_of(version).test(batch.to(), known_.data());
+    for (std::size_t i = 0; downs_ != 0 && i < batch.size(); ++i)
+      known_[i] = known_[i] != 0 && is_up(batch.to()[i]) ? 1 : 0;
+    const Tick first = batch.at().front();
+    constexpr Tick kFar = std::numeric_limits<std::uint32_t>::max();
+    const auto horizon =
+        static_cast<std::uint32_t>(std::min(kFar, std::min(next_action(), end_ + 1) - first));
+    const Certain certain = find_certain(batch, first, horizon, known_.data(), travels_.data());
+    last_[version] = std::max(last_[version], first + certain.latest);
+    ledger_.delivered({&version, 1}, certain.count);
+    for_each_nonzero(travels_, [&](std::size_t i) {
+      calendar_.push(version, batch.to()[i], batch.at()[i] + batch.delay()[i]);
+    });
+  }
+
+  void arrive(Tick last) {
+    const Tick begin = calendar_.begin_of(last);
+    const std::vector<Arrival>& arrivals = calendar_.take(last);
+    unheld_.resize(arrivals.size());
+    std::size_t unheld = 0;
+    for (std::size_t i = 0; i < arrivals.size();) {
+      const Slot version = arrivals[i].version();
+      const Bits& held = ledger_.holders_of(version);
+      std::uint32_t latest = 0;
+      std::uint64_t delivered = 0;
+      for (; i < arrivals.size() && arrivals[i].version() == version; ++i) {
+        const NodeId to = arrivals[i].to();
+        latest = std::max(latest, arrivals[i].offset());
+        if (downs_ != 0 && !is_up(to)) {
+          ledger_.failed({&version, 1}, to);
+          continue;
+        }
+        ++delivered;
+        unheld_[unheld] = arrivals[i];
+        unheld += held.test(to) ? 0 : 1;
+      }
+      ledger_.delivered({&version, 1}, delivered);
+      last_[version] = std::max(last_[version], begin + latest);
+      if (ledger_.in_flight(version) == 0) landed_.push_back(version);
+    }
+    unheld_.resize(unheld);
+    learn(begin);
+    for (const Slot version : landed_) settle_if_over(version, last_[version]);
+    landed_.clear();
+  }
+
+  void learn(Tick begin) {
+    sort(unheld_, spare_);
+    for (const Arrival arrival : unheld_) {
+      const Slot version = arrival.version();
+      const NodeId node = arrival.to();
+      if (ledger_.holds(version, node)) continue;  // another message came first
+      const Tick at = begin + arrival.offset();
+      const bool commits = ledger_.learned(version, node, at);
+      rounds_.learned(version, node, at);
+      observer_.learned(ledger_.version(version), at, ledger_.holders(version), commits);
+    }
+  }
+
+  // When a version is over.
+
+  void pass_deadlines(Tick last) {
+    for (; next_deadline() <= last; ++passed_) settle_if_over(passed_, next_deadline());
+  }
+
+  void settle_if_over(Slot version, Tick at) {
+    if (ledger_.settled(version) || ledger_.in_flight(version) != 0) return;
+    if (std::ranges::find(due_tries_, version, &Try::version) != due_tries_.end()) return;
+    if (rounds_.pending(version, [this](NodeId node, Tick learned) { return has_rounds(node, learned); }))
+      return;
+    const bool deaths_may_commit = scenario_.cluster.commit == scenario::CommitRule::alive &&
+                                   at <= ledger_.deadline(version) && network_.faults().may_kill();
+    if (!ledger_.committed(version) && deaths_may_commit) return;
+    ledger_.settle(version, std::max(at, last_[version]));
+    ledger_.release(version, network_.faults().may_kill());
+    rounds_.close(version);
+  }
+
+  engine::Progress progress() const { return engine::progress_of(ledger_, now_, end_); }
+
+  const scenario::Scenario& scenario_;
+  engine::Observer& observer_;
+  std::uint32_t fanout_;
+  Schedule schedule_;
+  engine::Network network_;
+  metrics::Ledger ledger_;
+  Tick now_ = 0;
+  Tick end_;
+  Tick healed_ = 0;  // when they have
+  Tick heal_;        // when all faults have healed, if the scenario asks for recovery
+  Slot passed_ = 0;  // so many versions are past their deadlines
+  bool interrupted_ = false;
+  Rounds rounds_;
+  Calendar calendar_;
+  Targets targets_;
+  engine::Tries tries_;
+  Bits down_;
+  Bits was_down_;
+  NodeId downs_ = 0;
+  Sparse<Tick> counts_from_;  // a node has no rounds for versions learned before this time
+  engine::Pulse pulse_;
+
+  struct Try {
+    Tick at;
+    Slot version;
+    Round number;
+    friend auto operator<=>(const Try&, const Try&) = default;
+  };
+  struct Unanswered {
+    Tick at;  // when it arrives
+    Slot version;
+    NodeId to;
+    friend auto operator<=>(const Unanswered&, const Unanswered&) = default;
+  };
+  std::set<Try> due_tries_;               // of the initiator
+  std::multiset<Unanswered> unanswered_;  // its messages on their way
+
+  std::vector<Tick> last_;  // by version: when a message of it last left or arrived
+  Batch batch_;
+  std::array<NodeId, kMostSenders> from_ = {};
+  std::array<Life, kMostSenders> life_ = {};
+  std::array<Tick, kMostSenders> at_ = {};
+  std::vector<std::uint8_t> marks_;    // whether each sender of a batch was ever down
+  std::vector<std::uint8_t> known_;    // marks for the messages of a batch: the receiver holds the version
+  std::vector<std::uint8_t> travels_;  // the same: it is not certain what comes of it
+  std::vector<Arrival> unheld_;        // what arrived and may teach something
+  std::vector<Arrival> spare_;
+  std::vector<Slot> landed_;  // versions of which nothing is on its way any more
+};
+
+/// Whether the accelerator supports a fault: one on messages without memory, or one that only takes nodes
+/// down and up.
+bool takes(const scenario::Fault& fault) {
+  constexpr std::string_view kKinds[] = {"churn", "delay", "drop", "duplicate", "kill", "partition", "reset"};
+  return std::ranges::find(kKinds, fault.kind) != std::end(kKinds);
+}
+
+}  // namespace
+
+std::optional<metrics::Outcome> run(const scenario::Scenario& scenario, const engine::World& world,
+                                    engine::Observer& observer) {
+  if (scenario.gossip.protocol != "push" || observer.events() != nullptr) return std::nullopt;
+  if (scenario.publish.entries > 0)
+    return std::nullopt;  // nodes write such versions, and answer for their keys
+  if (!std::ranges::all_of(scenario.faults, takes)) return std::nullopt;
+  Columns columns(scenario, world, observer);
+  if (!columns.takes()) return std::nullopt;
+  return columns.run();
+}
+
+}  // namespace hearsay::batch

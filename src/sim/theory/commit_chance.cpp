@@ -1,0 +1,108 @@
+#include "sim/theory/commit_chance.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <cstdint>
+
+#include "base/random_duration.hpp"
+#include "sim/theory/push_law.hpp"
+
+namespace hearsay::theory {
+namespace {
+
+using scenario::Fault;
+using scenario::Scenario;
+using scenario::Selector;
+
+/// Whether the fault is open whenever a version is on its way.
+bool always(const Fault& fault, const Scenario& scenario) {
+  return !fault.spread && fault.window.at <= scenario.publish.interval && fault.window.length == kNever &&
+         !fault.limit && !fault.ramp;
+}
+
+bool among_all(const Fault& fault) {
+  return fault.from.kind == Selector::Kind::all && fault.to.kind == Selector::Kind::all;
+}
+
+/// The chance that the fault drops a message, the same for all messages. Nothing: it does something else.
+std::optional<double> loss(const Fault& fault, const Scenario& scenario) {
+  if (fault.delays_uniformly() && !fault.ramp) return 0;
+  if (!fault.drops_uniformly() || fault.ramp) return {};
+  const auto probability = fault.get<double>("probability");
+  if (probability == 0) return 0;
+  const bool takes_responses = fault.has("what") && !fault.is("what", "request");
+  return always(fault, scenario) && among_all(fault) && !takes_responses ? std::optional(probability)
+                                                                         : std::nullopt;
+}
+
+/// The chance that any of the faults drops a message.
+std::optional<double> loss(const Scenario& scenario) {
+  double through = 1;
+  for (const Fault& fault : scenario.faults) {
+    const std::optional<double> taken = loss(fault, scenario);
+    if (!taken) return {};
+    through *= 1 - *taken;
+  }
+  return 1 - through;
+}
+
+/// The duration that only one in a million exceeds.
+Duration longest(const DurationModel& model) {
+  constexpr std::uint32_t kOneInAMillion = 0xFFFFFFFF - (1U << 12);
+  return RandomDuration(model).of(kOneInAMillion);
+}
+
+/// How long a message is on its way at most, latency and delays together.
+Duration longest_way(const Scenario& scenario) {
+  Duration latency = longest(scenario.network.latency.value_or(DurationModel{}));
+  for (const scenario::LatencyGroup& group : scenario.network.groups)
+    latency = std::max(latency, longest(group.latency));
+  for (const Fault& fault : scenario.faults)
+    if (fault.delays_uniformly()) latency += longest(fault.get<DurationModel>("delay"));
+  return latency;
+}
+
+/// The parameters of `push`.
+struct Push {
+  explicit Push(const scenario::Gossip& gossip)
+      : fanout(static_cast<std::uint32_t>(gossip.get<std::uint64_t>("fanout"))),
+        rounds(static_cast<std::uint32_t>(gossip.get<std::uint64_t>("rounds"))),
+        interval(gossip.get<Duration>("interval")) {}
+
+  std::uint32_t fanout;
+  std::uint32_t rounds;
+  Duration interval;
+};
+
+/// Whether the last node learns before the deadline. In each interval the informed nodes become 1 + fanout
+/// times as many, less the dropped messages. Three times the time that this takes, and the rounds of the last
+/// node, are enough.
+bool in_time(const Push& push, const Scenario& scenario, double loss) {
+  const double growth = std::log1p(push.fanout * (1 - loss));
+  const double intervals = 3 * std::log(scenario.cluster.nodes) / growth + push.rounds;
+  const auto interval = static_cast<double>(push.interval + longest_way(scenario));
+  return intervals * interval <= static_cast<double>(scenario.publish.deadline);
+}
+
+bool small(const Push& push, const Scenario& scenario) {
+  constexpr double kMostSteps = 2e8;
+  const double nodes = scenario.cluster.nodes;
+  const double fanout = std::max(push.fanout, scenario.publish.fanout);
+  return nodes * nodes * (fanout + 1) * (push.rounds + 1) <= kMostSteps &&
+         nodes * fanout * fanout <= kMostSteps;
+}
+
+}  // namespace
+
+std::optional<double> commit_chance(const Scenario& scenario) {
+  const bool is_program = !scenario.programs.command.empty();
+  if (is_program || scenario.gossip.protocol != "push" || scenario.publish.entries > 0) return {};
+  const Push push(scenario.gossip);
+  const std::optional<double> lost = loss(scenario);
+  if (!lost || *lost == 1 || !small(push, scenario) || !in_time(push, scenario, *lost)) return {};
+  const std::vector<double> reach =
+      push_final_reach(scenario.cluster.nodes, push.fanout, push.rounds, *lost, scenario.publish.fanout);
+  return std::min(1.0, reach.back() / (1 - reach.front()));  // rounding may lead beyond 1
+}
+
+}  // namespace hearsay::theory

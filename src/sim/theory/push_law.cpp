@@ -1,0 +1,97 @@
+#include "sim/theory/push_law.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+
+namespace hearsay::theory {
+namespace {
+
+using Law = std::vector<double>;
+
+long double choose(unsigned n, unsigned k) {
+  if (k > n) return 0;
+  long double ways = 1;
+  for (unsigned i = 1; i <= k; ++i) ways = ways * (n - k + i) / i;
+  return ways;
+}
+
+/// What one round of a node does, for every number of informed nodes: element [more][informed] is the
+/// probability that it informs so many more.
+std::vector<Law> round_of(unsigned nodes, unsigned fanout, double loss) {
+  std::vector<Law> learned(fanout + 1, Law(nodes + 1));
+  std::vector<std::vector<long double>> kept(fanout + 1);
+  for (unsigned hits = 0; hits <= fanout; ++hits)
+    for (unsigned more = 0; more <= hits; ++more)
+      kept[hits].push_back(choose(hits, more) * std::pow(1 - loss, static_cast<long double>(more)) *
+                           std::pow(loss, static_cast<long double>(hits - more)));
+  const long double ways = choose(nodes, fanout);
+  for (unsigned informed = 0; informed <= nodes; ++informed)
+    for (unsigned hits = 0; hits <= fanout; ++hits) {
+      const long double hit = choose(nodes - informed, hits) * choose(informed, fanout - hits) / ways;
+      for (unsigned more = 0; hit > 0 && more <= hits; ++more)
+        learned[more][informed] += static_cast<double>(hit * kept[hits][more]);
+    }
+  return learned;
+}
+
+/// The law of the number of informed nodes, while nodes are taken one by one.
+class Informed {
+ public:
+  explicit Informed(unsigned nodes) : law_(nodes + 1), next_(nodes + 1) { law_[0] = 1; }
+
+  void after_round(const std::vector<Law>& learned) {
+    const std::size_t end = std::min(end_ + learned.size() - 1, law_.size());
+    std::fill(next_.begin() + first(), next_.begin() + static_cast<std::ptrdiff_t>(end), 0.0);
+    for (std::size_t more = 0; more < learned.size(); ++more)
+      for (std::size_t informed = begin_; informed < std::min(end_, law_.size() - more); ++informed)
+        next_[informed + more] += law_[informed] * learned[more][informed];
+    law_.swap(next_);
+    end_ = end;
+    leave_out_the_rare();
+  }
+
+  /// Takes this number out of the law, and returns its probability.
+  double take(std::size_t informed) {
+    if (informed < begin_ || informed >= end_) return 0;
+    begin_ = informed + 1;
+    return law_[informed];
+  }
+
+ private:
+  std::ptrdiff_t first() const { return static_cast<std::ptrdiff_t>(begin_); }
+  void leave_out_the_rare() {
+    constexpr double kRare = 1e-30;
+    while (begin_ < end_ && law_[begin_] < kRare) ++begin_;
+    while (begin_ < end_ && law_[end_ - 1] < kRare) --end_;
+  }
+
+  Law law_;
+  Law next_;
+  std::size_t begin_ = 0;  // all others are too rare to count
+  std::size_t end_ = 1;
+};
+
+}  // namespace
+
+std::vector<double> push_final_reach(unsigned nodes, unsigned fanout, unsigned rounds, double loss,
+                                     unsigned publish_fanout) {
+  Informed informed(nodes);
+  informed.after_round(round_of(nodes, publish_fanout, loss));
+  const std::vector<Law> learned = round_of(nodes, fanout, loss);
+  Law reach(nodes + 1);
+  for (unsigned taken = 0; taken <= nodes; ++taken) {
+    reach[taken] = informed.take(taken);
+    for (unsigned round = 0; round < rounds; ++round) informed.after_round(learned);
+  }
+  const double all = std::accumulate(reach.begin(), reach.end(), 0.0);  // 1, but for rounding
+  for (double& probability : reach) probability /= all;
+  return reach;
+}
+
+double push_reaches_all(unsigned nodes, unsigned fanout, unsigned rounds, double loss,
+                        unsigned publish_fanout) {
+  return push_final_reach(nodes, fanout, rounds, loss, publish_fanout).back();
+}
+
+}  // namespace hearsay::theory

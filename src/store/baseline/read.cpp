@@ -1,0 +1,206 @@
+#include <fmt/format.h>
+
+#include <cerrno>
+#include <filesystem>
+#include <fstream>
+#include <system_error>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/ids.hpp"
+#include "base/text.hpp"
+#include "store/baseline/baseline.hpp"
+#include "store/baseline/first_schema.hpp"
+#include "store/baseline/json_object.hpp"
+#include "store/baseline/rows.hpp"
+
+namespace hearsay::baseline {
+namespace {
+
+namespace fs = std::filesystem;
+using metrics::Method;
+
+int schema_of(const Object& object) {
+  const std::string schema = object.text("schema");
+  for (int known = 1; known <= kNewestSchema; ++known)
+    if (schema == fmt::format("{}{}", kSchemaPrefix, known)) return known;
+  const std::string number = schema.starts_with(kSchemaPrefix) ? schema.substr(kSchemaPrefix.size()) : "";
+  if (!number.empty() && number[0] != '0' && number.find_first_not_of("0123456789") == std::string::npos)
+    object.refuse(
+        "schema",
+        fmt::format("{} is of a newer release of Hearsay; this release reads up to \"{}\"; upgrade Hearsay",
+                    quote(shortened(schema)), fmt::format("{}{}", kSchemaPrefix, kNewestSchema)));
+  object.refuse("schema", fmt::format("must be \"{}\", not {}; measure again with --update into another file",
+                                      kSchema, quote(shortened(schema))));
+}
+
+/// The number of a schema is that of the method that measured it, up to 3.
+Method method_of(int schema) {
+  if (schema == kNewestSchema) return Method::present;
+  return schema > 4 ? Method::fifth : static_cast<Method>(std::min(schema, 3));
+}
+
+/// Reads rows of one number a run.
+class Rows {
+ public:
+  Rows(std::uint64_t runs, std::uint64_t& left) : runs_(runs), left_(left) {}
+
+  regression::Samples::Row read(const Object& object, const std::string& key, bool may_have_gaps = false) {
+    if (runs_ > left_) object.refuse(key, "is one row too many: the baseline holds too many numbers");
+    left_ -= runs_;
+    auto found = decoded(object.text(key), runs_, may_have_gaps);
+    if (!found)
+      object.refuse(key,
+                    fmt::format("must be {} numbers, one for each run, such as \"{}*20\"", runs_, runs_));
+    return *std::move(found);
+  }
+
+ private:
+  std::uint64_t runs_;
+  std::uint64_t& left_;  // numbers of the whole file
+};
+
+void read_rows(const Object& object, Rows rows, regression::Samples& figures) {
+  figures.committed = rows.read(object, "committed");
+  figures.learned = rows.read(object, "learned");
+  figures.reached = rows.read(object, "reached");
+  figures.sent = rows.read(object, "sent");
+  if (object.has("acknowledged")) figures.acknowledged = rows.read(object, "acknowledged");
+  const Object latency = object.object("latency");
+  latency.allow({"p50", "p90", "p99"});
+  for (const std::string& name : latency.keys()) {
+    const Object pace = latency.object(name);
+    pace.allow({"time", "committed"});
+    figures.pace[name] = {latency.duration(pace.text("time"), name), rows.read(pace, "committed")};
+  }
+  const Object within = object.object("within");
+  for (const std::string& time : within.keys())
+    figures.within[within.duration(time, time)] = rows.read(within, time);
+  const Object expected = object.object("expected");
+  for (const std::string& that : expected.keys()) figures.facts[that] = rows.read(expected, that);
+  for (const char* key : {"members", "figures"}) {
+    if (!object.has(key)) continue;
+    const Object named = object.object(key);
+    for (const std::string& name : named.keys()) figures.named[name] = rows.read(named, name, true);
+  }
+  if (object.has("rates")) {
+    const Object rates = object.object("rates");
+    for (const std::string& that : rates.keys()) figures.rates[that] = rows.read(rates, that, true);
+  }
+  if (object.has("findings")) {
+    const Object findings = object.object("findings");
+    std::map<std::string, regression::Samples::Row>& all = figures.findings.emplace();
+    for (const std::string& signature : findings.keys()) all[signature] = rows.read(findings, signature);
+    figures.slowest = rows.read(object, "slowest");
+  }
+  if (!object.has("signatures")) return;
+  const Object signatures = object.object("signatures");
+  std::map<std::string, std::uint64_t>& counts = figures.signatures.emplace();
+  for (const std::string& signature : signatures.keys())
+    counts[signature] = signatures.number(signature, 1, figures.runs());
+}
+
+std::string one_of(const Object& object, const std::string& key, std::string_view one,
+                   std::string_view other) {
+  std::string text = object.text(key);
+  if (text != one && text != other)
+    object.refuse(key, fmt::format("must be {}, not {}", listed({one, other}, "or"), quote(shortened(text))));
+  return text;
+}
+
+std::map<std::string, std::string> read_keys(const Object& keys) {
+  std::map<std::string, std::string> all;
+  for (const std::string& key : keys.keys()) all[key] = keys.text(key);
+  return all;
+}
+
+Block read_block(const Object& object, Method method, std::uint64_t& numbers_left) {
+  if (method == Method::first)
+    object.allow({"schema", "program", "world", "commit", "nodes", "versions", "runs", "seed", "keys", "unit",
+                  "first", "fresh"});
+  else
+    object.allow({"schema",     "program",  "world",     "commit",  "nodes",   "versions", "runs",
+                  "seed",       "keys",     "committed", "learned", "reached", "sent",     "acknowledged",
+                  "latency",    "within",   "expected",  "sum",     "time",    "members",  "figures",
+                  "signatures", "findings", "slowest",   "clock",   "rates"});
+  constexpr std::uint64_t kAny = ~std::uint64_t{0};
+  Block block{.program = object.text("program"),
+              .world = object.text("world"),
+              .commit = one_of(object, "commit", "all", "alive"),
+              .keys = read_keys(object.object("keys")),
+              .method = method};
+  if (method == Method::third && !object.has("time") && !object.has("acknowledged"))
+    block.method = Method::fifth;  // of a model
+  if (object.has("time")) block.time = one_of(object, "time", "virtual", "real");
+  if (block.method == Method::fifth && block.is_simulated()) block.method = Method::present;
+  block.clock_waits = object.has("clock") && one_of(object, "clock", "waiting", "wall") == "waiting";
+  block.figures = {.seed = object.number("seed", 0, kAny),
+                   .nodes = static_cast<std::uint32_t>(object.number("nodes", 1, kMaxNodes)),
+                   .versions = object.number(
+                       "versions", object.has("members") || object.has("figures") ? 0 : 1, kMaxVersions)};
+  const std::uint64_t runs = object.number("runs", 1, kMostRuns);
+  if (method == Method::first) {
+    read_first_schema(object.object("first"), runs, numbers_left, block.figures);
+    return block;
+  }
+  read_rows(object, Rows(runs, numbers_left), block.figures);
+  const std::uint64_t sum = sum_of(block.figures);
+  if (object.number("sum", 0, kAny) != sum)
+    object.refuse(
+        "sum", fmt::format("does not match the numbers, whose sum is {}: measure again with --update", sum));
+  return block;
+}
+
+/// Why a file must not be opened. A pipe or a device may never end. Empty for a regular file.
+std::string unfit(const std::string& path) {
+  std::error_code error;
+  const fs::file_status status = fs::status(path, error);
+  if (status.type() == fs::file_type::not_found) return "no such file; --update writes it";
+  if (error) return "cannot be read: " + error.message();
+  return fs::is_regular_file(status) ? "" : "must be a regular file";
+}
+
+}  // namespace
+
+Baseline read_text(std::string_view text, const std::string& file) {
+  const nlohmann::json json = parse_json(text, file);
+  const Object object(json, file);
+  if (!json.contains("schema"))
+    throw InputError(
+        fmt::format("{}: is not a baseline: it has no \"schema\", which must be \"{}\"", file, kSchema));
+  const int schema_of_file = schema_of(object);
+  object.allow({"schema", "scenarios"});
+  Baseline baseline;
+  std::uint64_t numbers_left = kMostNumbers;
+  const Object scenarios = object.object("scenarios");
+  for (const std::string& name : scenarios.keys()) {
+    const Object written = scenarios.object(name);
+    const int schema = written.has("schema") ? schema_of(written) : schema_of_file;
+    Block block = read_block(written, method_of(schema), numbers_left);
+    if (block.method != Method::present) {
+      nlohmann::json earlier = written.json();
+      earlier.erase("schema");
+      block.earlier = earlier.dump();
+      block.earlier_schema = schema;
+    }
+    baseline.emplace(name, std::move(block));
+  }
+  return baseline;
+}
+
+Baseline read(const std::string& path) {
+  const std::string why = unfit(path);
+  if (!why.empty()) fail({path}, why);
+  std::ifstream in(path, std::ios::binary);
+  if (!in) fail({path}, "cannot be read: " + std::generic_category().message(errno));
+  std::error_code error;
+  const std::uintmax_t size = fs::file_size(path, error);
+  if (error || size > kMostBytes)
+    fail({path}, error ? "cannot be read: " + error.message()
+                       : fmt::format("is larger than {} MiB", kMostBytes >> 20));
+  std::string text(size, '\0');
+  if (!in.read(text.data(), static_cast<std::streamsize>(size))) fail({path}, "cannot be read");
+  return read_text(text, path);
+}
+
+}  // namespace hearsay::baseline

@@ -1,0 +1,157 @@
+#pragma once
+
+// The columns of each table of results, in the order of the schema. Writing, reading and checking use the
+// same list. `each` is called with every field; a `const` record is only read.
+
+#include <concepts>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "metrics/method.hpp"
+#include "metrics/outcome.hpp"
+
+namespace hearsay::store {
+
+/// The released schemas, by their `user_version`. Hearsay reads all of them, and writes the present one.
+enum class Schema { first = 1, second = 4, third = 5, fourth = 6, fifth = 7, sixth = 8, present = 9 };
+
+/// What measured a row.
+struct Origin {
+  std::string program = {};  ///< with its version
+  metrics::Method method = metrics::Method::present;
+
+  friend bool operator==(const Origin&, const Origin&) = default;
+};
+
+template <typename T, typename Record>
+concept Of = std::same_as<std::remove_const_t<T>, Record>;
+
+/// A time that is stored as NULL if it is kNever.
+template <typename Time>
+struct OrNever {
+  Time& time;
+};
+
+template <typename Time>
+OrNever(Time&) -> OrNever<Time>;
+
+template <typename Each, typename... Fields>
+void for_all(Each& each, Fields&&... fields) {
+  (each(std::forward<Fields>(fields)), ...);
+}
+
+/// The results of a row that are not lists: a record of `results`.
+struct Totals {
+  std::optional<double> theory = {};
+  std::string world = {};
+  std::uint64_t seed = 0;
+  std::uint32_t runs = 0;
+  std::uint32_t nodes = 0;
+  Duration duration = 0;
+  bool by_run = false;
+  metrics::Messages messages = {};
+  bool asks_recovery = false;
+  metrics::Recovery recovery = {};
+  bool has_lag = false;
+  metrics::Lag lag = {};
+  bool serves = false;
+  metrics::Served served = {};
+  std::optional<std::string> trace_digest = {};
+  std::string learned_digest = {};
+  std::string program = {};
+  int method = 0;
+  bool has_programs = false;
+  metrics::Programs programs = {};          ///< its findings and figures have tables of their own
+  std::optional<std::string> details = {};  ///< See details.hpp. A row of an earlier schema has none.
+};
+
+template <Of<Totals> Record, typename Each>
+void each_column(Record& totals, Each&& each, Schema schema = Schema::present) {
+  for_all(each, totals.theory, totals.world, totals.seed, totals.runs, totals.nodes, totals.duration,
+          totals.by_run);
+  auto& messages = totals.messages;
+  for_all(each, messages.sent, messages.delivered, messages.dropped, messages.failed, messages.in_flight,
+          messages.duplicated, messages.delayed, messages.rejected, messages.foreign);
+  if (schema >= Schema::second) each(messages.bytes);
+  for_all(each, totals.asks_recovery, OrNever{totals.recovery.longest}, totals.recovery.unhealed,
+          totals.has_lag, totals.lag.p50, totals.lag.p99, totals.lag.max);
+  auto& stale = totals.served.staleness;
+  if (schema >= Schema::second)
+    for_all(each, totals.serves, OrNever{stale.p50}, OrNever{stale.p99}, OrNever{stale.max},
+            totals.served.beaten);
+  for_all(each, totals.trace_digest, totals.learned_digest);
+  if (schema < Schema::third) return;
+  auto& programs = totals.programs;
+  for_all(each, totals.program, totals.method, totals.has_programs, programs.unanswered, programs.busy,
+          programs.repeats, programs.lacking, programs.cut_short, programs.work, programs.service_messages,
+          programs.precision);
+  auto& figures = programs.maelstrom;
+  for_all(each, figures.operations, figures.answered, figures.messages, figures.stable, figures.stale,
+          figures.lost, figures.median, figures.p95, figures.p99, figures.max);
+  if (schema > Schema::fifth) each(totals.details);
+}
+
+/// A record of `versions`. A finished row has no open versions: a version that did not commit is lost.
+template <Of<metrics::VersionRecord> Record, typename Each>
+void each_column(Record& version, Each&& each, Schema schema = Schema::present) {
+  for_all(each, version.run, version.version, version.published, OrNever{version.committed}, version.required,
+          version.holding, version.learnings, version.sent, OrNever{version.last_learned}, version.refused);
+  if (schema == Schema::first) return;
+  for_all(each, version.down, OrNever{version.earliest}, version.latest, version.unsure, version.overtaken);
+  if (schema >= Schema::third) each(version.coverage);
+}
+
+/// How many messages a fault took: a record of `taken`.
+template <Of<metrics::Taken> Record, typename Each>
+void each_column(Record& taken, Each&& each) {
+  for_all(each, taken.fault, taken.messages);
+}
+
+/// A record of `faults`.
+template <Of<metrics::Evidence> Record, typename Each>
+void each_column(Record& fault, Each&& each, Schema schema = Schema::present) {
+  for_all(each, fault.name, fault.kind, fault.eligible, fault.hit, fault.on_nodes, fault.off, fault.opened,
+          fault.shared, fault.expected_hits, fault.chance, fault.independent, fault.instants);
+  if (schema >= Schema::fourth)
+    for_all(each, fault.units.datagrams, fault.units.packets, fault.units.requests, fault.units.responses);
+}
+
+/// A record of `facts`.
+template <Of<metrics::Fact> Record, typename Each>
+void each_column(Record& fact, Each&& each) {
+  for_all(each, fact.least, fact.greatest, fact.seen);
+}
+
+/// A record of `phases`.
+template <Of<metrics::PhaseMessages> Record, typename Each>
+void each_column(Record& phase, Each&& each) {
+  for_all(each, phase.name, phase.sent, phase.dropped, phase.duplicated, phase.delayed);
+}
+
+/// A record of `figures`.
+template <Of<metrics::Tally> Record, typename Each>
+void each_column(Record& tally, Each&& each) {
+  for_all(each, tally.count, tally.sum, OrNever{tally.least}, OrNever{tally.greatest}, tally.censored,
+          tally.greatest_censored);
+}
+
+/// A record of `findings`.
+template <Of<metrics::Finding> Record, typename Each>
+void each_column(Record& finding, Each&& each, Schema schema = Schema::present) {
+  if (schema > Schema::fourth) each(finding.figure);
+  for_all(each, finding.run, finding.flaw.kind, finding.flaw.should, finding.text, finding.version,
+          finding.node, OrNever{finding.at});
+}
+
+/// A record of `apart`.
+template <Of<metrics::Apart> Record, typename Each>
+void each_column(Record& apart, Each&& each) {
+  for_all(each, apart.run, apart.key, apart.since, apart.newest);
+}
+
+}  // namespace hearsay::store

@@ -1,0 +1,190 @@
+#include "store/details.hpp"
+
+#include "store/record/fields.hpp"
+
+namespace hearsay::store {
+namespace {
+
+template <typename Struct, typename Value>
+constexpr auto detail(const char* key, Value Struct::*member) {
+  return record::Field{key, member, record::kAnyNumber}.optional();
+}
+
+/// Completes each record from the list with this key, if there is one.
+template <typename Record>
+void read_each(const record::Json& details, const char* key, std::vector<Record>& records) {
+  std::size_t place = 0;
+  if (details.contains(key))
+    record::for_each_in(details, key,
+                        [&](const record::Json& each) { record::read_fields(each, records.at(place++)); });
+}
+
+}  // namespace
+}  // namespace hearsay::store
+
+namespace hearsay::record {
+
+template <>
+struct Declared<Ending::By> {
+  static constexpr std::array kWords = {"status", "signal", "hang", "breach"};
+};
+
+template <>
+struct Declared<metrics::Symptom> {
+  static constexpr std::array kWords = {"other",   "lack", "order",        "belief",    "refusal",
+                                        "silence", "exit", "failed_start", "not_ready", "crash"};
+};
+
+template <>
+struct Declared<Ending> {
+  using T = Ending;
+  static constexpr std::tuple kFields = {store::detail("by", &T::by), store::detail("code", &T::code),
+                                         store::detail("is_panic", &T::is_panic)};
+};
+
+template <>
+struct Declared<metrics::Scope> {
+  using T = metrics::Scope;
+  static constexpr std::tuple kFields = {store::detail("symptoms", &T::symptoms),
+                                         store::detail("sides", &T::sides), store::detail("since", &T::since),
+                                         store::detail("until", &T::until)};
+};
+
+template <>
+struct Declared<metrics::Finding::Excused> {
+  using T = metrics::Finding::Excused;
+  static constexpr std::tuple kFields = {store::detail("figure", &T::figure), store::detail("kind", &T::kind),
+                                         store::detail("faults", &T::faults)};
+};
+
+template <>
+struct Declared<std::pair<std::string, NodeId>> {
+  using T = std::pair<std::string, NodeId>;
+  static constexpr std::tuple kFields = {store::detail("figure", &T::first),
+                                         store::detail("node", &T::second)};
+};
+
+template <>
+struct Declared<metrics::Finding> {
+  using T = metrics::Finding;
+  static constexpr std::tuple kFields = {store::detail("scope", &T::scope),
+                                         store::detail("counts_as", &T::counts_as),
+                                         store::detail("request", &T::request),
+                                         store::detail("ending", &T::ending),
+                                         store::detail("mark", &T::mark),
+                                         store::detail("old_mark", &T::old_mark),
+                                         store::detail("frame", &T::frame),
+                                         store::detail("old_signatures", &T::old_signatures),
+                                         store::detail("needs_a_fault", &T::needs_a_fault),
+                                         store::detail("takes_out", &T::takes_out),
+                                         store::detail("part_of", &T::part_of),
+                                         store::detail("excused", &T::excused)};
+};
+
+template <>
+struct Declared<metrics::Programs> {
+  using T = metrics::Programs;
+  static constexpr std::tuple kFields = {store::detail("unjudged", &T::unjudged),
+                                         store::detail("inapplicable", &T::inapplicable),
+                                         store::detail("unjudged_steps", &T::unjudged_steps),
+                                         store::detail("filter_error", &T::filter_error),
+                                         store::detail("healed", &T::healed),
+                                         store::detail("has_fallen", &T::has_fallen),
+                                         store::detail("bounds", &T::bounds)};
+};
+
+template <>
+struct Declared<metrics::VersionRecord> {
+  using T = metrics::VersionRecord;
+  static constexpr std::tuple kFields = {store::detail("sent", &T::sent), store::detail("sure", &T::sure),
+                                         store::detail("down_nodes", &T::down_nodes),
+                                         store::detail("returned", &T::returned),
+                                         store::detail("kills", &T::kills)};
+};
+
+template <>
+struct Declared<metrics::NearWindows> {
+  using T = metrics::NearWindows;
+  static constexpr std::tuple kFields = {store::detail("sent", &T::sent), store::detail("hit", &T::hit)};
+};
+
+template <>
+struct Declared<metrics::Evidence> {
+  using T = metrics::Evidence;
+  static constexpr std::tuple kFields = {store::detail("victims", &T::victims),
+                                         store::detail("began", &T::began)};
+};
+
+template <>
+struct Declared<metrics::Shortfalls::OfNode> {
+  using T = metrics::Shortfalls::OfNode;
+  static constexpr std::tuple kFields = {store::detail("node", &T::node),
+                                         store::detail("versions", &T::versions)};
+};
+
+template <>
+struct Declared<metrics::Shortfalls> {
+  using T = metrics::Shortfalls;
+  static constexpr std::tuple kFields = {store::detail("named", &T::named),
+                                         store::detail("of_others", &T::of_others)};
+};
+
+template <>
+struct Declared<metrics::ClockWait> {
+  using T = metrics::ClockWait;
+  static constexpr std::tuple kFields = {store::detail("waited_us", &T::waited),
+                                         store::detail("slack_us", &T::slack)};
+};
+
+template <>
+struct Declared<metrics::Outcome> {
+  using T = metrics::Outcome;
+  static constexpr std::tuple kFields = {
+      store::detail("foreign", &T::foreign), store::detail("meddled", &T::meddled),
+      store::detail("near_windows", &T::near_windows), store::detail("restarted", &T::restarted),
+      store::detail("clock", &T::clock)};
+};
+
+}  // namespace hearsay::record
+
+namespace hearsay::store {
+
+/// Only few versions have details, so each of those has its index.
+std::string write_details(const Measured& measured) {
+  const metrics::Outcome& outcome = measured.outcome;
+  record::Json all = record::written(outcome);
+  all["caveats"] = measured.caveats;
+  all["faults"] = record::written(outcome.faults);
+  record::Json& versions = all["versions"] = record::Json::array();
+  for (std::size_t i = 0; i < outcome.versions.size(); ++i)
+    if (const metrics::VersionRecord& each = outcome.versions[i];
+        !each.down_nodes.empty() || each.sure < outcome.nodes)
+      versions.emplace_back(record::written(each))["index"] = i;
+  if (outcome.programs) {
+    all["programs"] = record::written(*outcome.programs);
+    all["findings"] = record::written(outcome.programs->findings);
+  }
+  return all.dump(-1, ' ', false, record::Json::error_handler_t::replace);
+}
+
+bool read_details(const std::string& text, Measured& measured) try {
+  const record::Json all = record::Json::parse(text, nullptr, false);
+  metrics::Outcome& outcome = measured.outcome;
+  record::read_fields(all, outcome);
+  measured.caveats = record::field_in<std::vector<std::string>>(all, "caveats");
+  record::for_each_in(all, "versions", [&](const record::Json& each) {
+    record::read_fields(each, outcome.versions.at(record::field_in<std::size_t>(each, "index")));
+  });
+  read_each(all, "faults", outcome.faults);
+  if (!outcome.programs) return true;
+  metrics::Programs& programs = *outcome.programs;
+  record::read_fields(all.value("programs", record::Json()), programs);
+  read_each(all, "findings", programs.findings);
+  return true;
+} catch (const record::Damage&) {
+  return false;
+} catch (const std::out_of_range&) {
+  return false;
+}
+
+}  // namespace hearsay::store

@@ -1,0 +1,147 @@
+#include "store/plan.hpp"
+
+#include "store/checksum.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <sstream>
+
+#include "base/check.hpp"
+#include "base/errors.hpp"
+#include "scenario/given_secrets.hpp"
+#include "scenario/secrets.hpp"
+#include "store/fields.hpp"
+
+namespace hearsay::store {
+namespace {
+
+[[noreturn]] void refuse(const Database& database, const std::string& why) {
+  database.refuse("is damaged: " + why);
+}
+
+void read_rows(Database& database, Stored& stored) {
+  std::map<std::int64_t, std::size_t> indices;
+  Statement rows = database.prepare("SELECT cell FROM cells ORDER BY place");
+  while (rows.next()) {
+    stored.numbers.push_back(rows.take_number());
+    indices[stored.numbers.back()] = indices.size();
+  }
+  stored.plan.rows.resize(stored.numbers.size());
+  Statement settings = database.prepare("SELECT cell, key, value FROM settings ORDER BY cell, position");
+  while (settings.next()) {
+    const std::size_t index = indices.at(settings.take_number());
+    std::string key = settings.take_text();
+    stored.plan.rows[index].push_back({std::move(key), settings.take_text()});
+  }
+}
+
+std::vector<std::string> lines_of(const std::string& text) {
+  std::vector<std::string> lines;
+  std::istringstream stream(text);
+  for (std::string line; std::getline(stream, line);) lines.push_back(line);
+  return lines;
+}
+
+/// The first line of `text` that `other` lacks; empty: it lacks none.
+std::string first_not_in(const std::string& other, const std::string& text) {
+  const std::vector<std::string> others = lines_of(other);
+  const std::vector<std::string> lines = lines_of(text);
+  const auto found = std::ranges::find_if(
+      lines, [&](const std::string& line) { return std::ranges::find(others, line) == others.end(); });
+  return found == lines.end() ? "" : *found;
+}
+
+std::string shown(const std::string& line) { return line.empty() ? "nothing" : "`" + line + "`"; }
+
+/// The checksum of everything that the results depend on.
+std::string checksum_of(const Plan& plan) {
+  Checksum checksum;
+  for_all(checksum, plan.program, plan.scenario, plan.repeat);
+  for (const Settings& row : plan.rows) {
+    checksum(row.size());
+    for (const Setting& setting : row) checksum(setting.key), checksum(setting.value);
+  }
+  return checksum.text();
+}
+
+}  // namespace
+
+std::string to_string(const Settings& settings) {
+  std::string text;
+  for (const Setting& setting : settings)
+    text += fmt::format("{}{}={}", text.empty() ? "" : ", ", setting.key, setting.value);
+  return text;
+}
+
+Stored read_plan(Database& database, Schema schema) {
+  Stored stored;
+  const bool has_checksum = schema != Schema::first;
+  Statement sweep = database.prepare(fmt::format(
+      "SELECT program, command, file, scenario, repeat, {} FROM sweep", has_checksum ? "checksum" : "NULL"));
+  if (!sweep.next()) refuse(database, "it does not say what was measured");
+  Plan& plan = stored.plan;
+  plan.program = sweep.take_text();
+  plan.command = sweep.take_text();
+  plan.file = sweep.take_text();
+  plan.scenario = sweep.take_text();
+  plan.repeat = static_cast<std::uint32_t>(sweep.take_number());
+  const std::string checksum = sweep.take_text();
+  read_rows(database, stored);
+  if (plan.rows.empty()) refuse(database, "it has no rows");
+  if (std::set(plan.rows.begin(), plan.rows.end()).size() != plan.rows.size())
+    refuse(database, "two rows are alike");
+  if (has_checksum && checksum_of(plan) != checksum)
+    refuse(database, "its scenario or its rows are not what was measured");
+  return stored;
+}
+
+void write_plan(Database& database, const Plan& plan) {
+  Statement insertion = database.prepare("INSERT INTO sweep VALUES (1, ?, ?, ?, ?, ?, ?)");
+  execute_with(insertion, plan.program, plan.command, plan.file, plan.scenario, plan.repeat,
+               checksum_of(plan));
+}
+
+void write_names(Database& database, const Plan& plan) {
+  Statement update =
+      database.prepare("UPDATE sweep SET (command, file) = (?1, ?2) WHERE (command, file) IS NOT (?1, ?2)");
+  execute_with(update, plan.command, plan.file);
+}
+
+void write_rows(Database& database, const Plan& plan, const Stored& stored) {
+  std::map<Settings, std::int64_t> numbers;
+  for (std::size_t i = 0; i < stored.numbers.size(); ++i) numbers[stored.plan.rows[i]] = stored.numbers[i];
+  database.run("DELETE FROM settings; DELETE FROM cells");
+  Statement update = database.prepare("UPDATE sweep SET checksum = ?");
+  execute_with(update, checksum_of(plan));
+  Statement row = database.prepare("INSERT INTO cells VALUES (?, ?)");
+  Statement setting = database.prepare("INSERT INTO settings VALUES (?, ?, ?, ?)");
+  std::int64_t next = stored.numbers.empty() ? 0 : 1 + *std::ranges::max_element(stored.numbers);
+  for (std::size_t index = 0; index < plan.rows.size(); ++index) {
+    const auto known = numbers.find(plan.rows[index]);
+    const std::int64_t number = known != numbers.end() ? known->second : next++;
+    execute_with(row, number, index);
+    for (std::size_t i = 0; i < plan.rows[index].size(); ++i)
+      execute_with(setting, number, i, plan.rows[index][i].key, plan.rows[index][i].value);
+  }
+}
+
+std::optional<std::string> difference(const Plan& stored, const Plan& asked) {
+  if (!scenario::differ_only_in_secrets(stored.scenario, asked.scenario)) {
+    return fmt::format("its scenario has {} where this one has {}",
+                       scenario::without_secrets(shown(first_not_in(asked.scenario, stored.scenario)),
+                                                 scenario::secrets_in(stored.scenario)),
+                       shown(first_not_in(stored.scenario, asked.scenario)));
+  }
+  if (stored.repeat != asked.repeat)
+    return fmt::format("its rows have --repeat {}, not {}", stored.repeat, asked.repeat);
+  const std::set<Settings> rows(asked.rows.begin(), asked.rows.end());
+  const auto missing =
+      std::ranges::find_if(stored.rows, [&](const Settings& row) { return !rows.contains(row); });
+  if (missing == stored.rows.end()) return {};
+  return fmt::format("it has the row {}, which this grid does not have", to_string(*missing));
+}
+
+}  // namespace hearsay::store

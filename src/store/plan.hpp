@@ -1,0 +1,50 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/setting.hpp"
+#include "base/time.hpp"
+#include "store/columns.hpp"
+#include "store/sqlite.hpp"
+
+namespace hearsay::store {
+
+/// "gossip.fanout=3, fault.loss.probability=10%"
+std::string to_string(const Settings& settings);
+
+/// What a sweep measures: everything that its results depend on.
+struct Plan {
+  std::string program;         ///< the program that started the sweep, with its version
+  std::string command;         ///< the command that started the sweep; only for show
+  std::string file;            ///< the scenario, as the user named it; only for show
+  std::string scenario;        ///< all of it, with the settings in force, as TOML
+  std::uint32_t repeat = 1;    ///< how many runs each row has
+  std::vector<Settings> rows;  ///< in their order; no two alike
+};
+
+/// A plan, as read from a file.
+struct Stored {
+  Plan plan;
+  std::vector<std::int64_t> numbers;  ///< the numbers of its rows in all other tables
+};
+
+/// Reads the plan of a store. Throws InputError if the plan makes no sense.
+Stored read_plan(Database& database, Schema schema);
+
+/// Writes all of the plan but its rows. Call this within a transaction.
+void write_plan(Database& database, const Plan& plan);
+
+/// Writes the fields that are only for display. Call this within a transaction.
+void write_names(Database& database, const Plan& plan);
+
+/// Replaces the rows of `stored` by those of `plan`. Rows that are in both keep their numbers. Call this
+/// within a transaction.
+void write_rows(Database& database, const Plan& plan, const Stored& stored);
+
+/// Why a sweep with the plan `asked` cannot fill a store with the plan `stored`; nothing: it can.
+std::optional<std::string> difference(const Plan& stored, const Plan& asked);
+
+}  // namespace hearsay::store

@@ -1,0 +1,155 @@
+#include "store/record/record.hpp"
+#include "scenario/given_secrets.hpp"
+#include "scenario/secrets.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <tuple>
+#include <utility>
+
+namespace hearsay::record {
+namespace {
+
+using Combine = std::uint64_t (*)(std::uint64_t own, std::uint64_t other);
+
+std::uint64_t sum_of(std::uint64_t own, std::uint64_t other) { return own + other; }
+std::uint64_t greater_of(std::uint64_t own, std::uint64_t other) { return std::max(own, other); }
+
+/// Gives `own` the values that only `other` has, and calls `both` for each key that both have.
+template <typename Map, typename Both>
+void unite(Map& own, const Map& other, Both both) {
+  for (const auto& [key, value] : other)
+    if (const auto [same, is_new] = own.try_emplace(key, value); !is_new) both(same->second, value);
+}
+
+template <typename Number>
+void raise(Number& own, const Number& other) {
+  own = std::max(own, other);
+}
+
+void combine(Reach& own, const Reach& other, Combine counts) {
+  own.least_nodes = std::min(own.least_nodes, other.least_nodes);
+  raise(own.most_nodes, other.most_nodes);
+  raise(own.most_writes, other.most_writes);
+  raise(own.longest_fault, other.longest_fault);
+  for (const auto count : {&Reach::steps, &Reach::steps_that_hit, &Reach::runs_with_losses})
+    own.*count = counts(own.*count, other.*count);
+  std::tie(own.agreed_within, own.agreed_after) = std::max(
+      std::pair(own.agreed_within, own.agreed_after), std::pair(other.agreed_within, other.agreed_after));
+  unite(own.longest_waits, other.longest_waits, raise<Duration>);
+}
+
+void combine(Facts& own, const Facts& other, Combine counts) {
+  for (const auto count : {&Facts::runs, &Facts::passed, &Facts::clean, &Facts::unjudged, &Facts::fallen})
+    own.*count = counts(own.*count, other.*count);
+  unite(own.counts, other.counts, [&](std::uint64_t& one, std::uint64_t two) { one = counts(one, two); });
+  unite(own.bugs, other.bugs, [&](Sighting& one, const Sighting& two) {
+    const Sighting& first = std::tie(two.at, two.place) < std::tie(one.at, one.place) ? two : one;
+    one = {counts(one.runs, two.runs),
+           first.at,
+           first.place,
+           one.is_headline || two.is_headline,
+           first.text,
+           std::min(one.drawn_before, two.drawn_before),
+           first.brief};
+  });
+  if (own.reach && other.reach) combine(*own.reach, *other.reach, counts);
+  if (!own.reach) own.reach = other.reach;
+}
+
+void join_part(Part& own, const Part& other) {
+  own.is_finished |= other.is_finished;
+  own.has_stopped |= other.has_stopped;
+  for (const auto count : {&Part::rounds, &Part::work, &Part::all_runs}) raise(own.*count, other.*count);
+  raise(own.spent, other.spent);
+  combine(own.generated, other.generated, greater_of);
+  unite(own.found, other.found, raise<std::uint64_t>);
+}
+
+/// A run that was shrunk explains most. A fixed test explains more than a generated run.
+void join_example(Example& own, const Example& other) {
+  const auto rank_of = [](const Example& each) {
+    return std::tuple(each.story.empty(), each.same_as.empty(), each.test == kGenerated,
+                      each.scenario.empty(), each.shard, each.log.empty());
+  };
+  if (rank_of(other) < rank_of(own)) own = other;
+}
+
+/// Release 0.10 also saved references in the place of some plain settings.
+bool are_same_options(const std::string& one, const std::string& other) {
+  return std::ranges::equal(scenario::printed_words(one), scenario::printed_words(other),
+                            scenario::differ_only_in_secrets, &scenario::PrintedWord::text,
+                            &scenario::PrintedWord::text);
+}
+
+}  // namespace
+
+std::string Identity::difference(const Identity& other) const {
+  const std::string ours = scenario::concealed_options(options);
+  const std::string theirs = scenario::concealed_options(other.options);
+  if (other.program != program || !are_same_options(ours, theirs))
+    return fmt::format("it is of `try{} {}`, not of `try{} {}`", theirs, other.program, ours, program);
+  if (other.shards != shards) return fmt::format("its search has {} shards, not {}", other.shards, shards);
+  if (other.maker != maker) return fmt::format("it was made by {}, not by {}", other.maker, maker);
+  return "";
+}
+
+bool Record::has_finished(std::uint32_t shard) const {
+  return parts.contains(shard) && parts.at(shard).is_finished;
+}
+
+std::vector<std::uint32_t> Record::missing() const {
+  std::vector<std::uint32_t> numbers;
+  for (std::uint32_t shard = 1; shard <= identity.shards; ++shard)
+    if (!has_finished(shard)) numbers.push_back(shard);
+  return numbers;
+}
+
+Facts Record::generated() const {
+  Facts all;
+  for (const auto& [shard, part] : parts) add(all, part.generated);
+  return all;
+}
+
+Facts Record::total() const {
+  Facts all = generated();
+  for (const auto& [name, test] : tests) add(all, test.facts);
+  return all;
+}
+
+void Record::count_own_runs() {
+  const Facts all = total();
+  Part& part = parts.begin()->second;
+  part.all_runs = all.runs;
+  part.found.clear();
+  for (const auto& [item, sighting] : all.bugs) part.found[item.name] += sighting.runs;
+}
+
+void add(Facts& own, const Facts& other) { combine(own, other, sum_of); }
+
+void join(Test& own, const Test& other) {
+  Test joined = own.end < other.end ? other : own;
+  if (own.end != Test::End::not_run && other.end != Test::End::not_run)
+    joined.at = std::min(own.at, other.at);
+  joined.place = std::max(own.place, other.place);
+  joined.facts = own.facts;
+  combine(joined.facts, other.facts, greater_of);
+  own = std::move(joined);
+}
+
+void join(Wanted& own, const Wanted& other) {
+  if (own.needs.empty()) own.needs = other.needs;
+}
+
+void join(Record& own, const Record& other) {
+  raise(own.conditions, other.conditions);
+  raise(own.pairs, other.pairs);
+  unite(own.tests, other.tests, [](Test& one, const Test& two) { join(one, two); });
+  unite(own.parts, other.parts, join_part);
+  unite(own.wanted, other.wanted, [](Wanted& one, const Wanted& two) { join(one, two); });
+  unite(own.examples, other.examples, join_example);
+}
+
+}  // namespace hearsay::record

@@ -1,0 +1,195 @@
+#include "store/store.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <system_error>
+#include <utility>
+
+#include "base/check.hpp"
+#include "base/errors.hpp"
+#include "store/schema.hpp"
+
+namespace hearsay::store {
+namespace {
+
+namespace fs = std::filesystem;
+using Access = Database::Access;
+
+constexpr int kPatience = 500;             // milliseconds; others lock a store for moments only
+constexpr int kPatienceOfASweep = 10'000;  // which has more to lose
+
+/// SQLite keeps the log beside the file itself, not beside a link to it.
+bool has_log(const std::string& path) {
+  std::error_code error;
+  return fs::exists(fs::canonical(path, error) += "-wal", error);
+}
+
+/// How to open a store that is only read. A file in WAL mode needs other files beside it, unless nobody can
+/// be writing. If the store may be written, it is opened for writing: this removes the other files again.
+Access access_to_read(const std::string& path) {
+  std::error_code error;
+  const fs::file_status status = fs::status(path, error);
+  if (status.type() == fs::file_type::not_found) throw InputError(path + ": no such file");
+  if (error) throw InputError(fmt::format("{}: cannot be read: {}", path, error.message()));
+  if (!fs::is_regular_file(status)) throw InputError(path + ": is not a regular file");
+  const fs::path folder = fs::canonical(path, error).parent_path();
+  if (access(path.c_str(), W_OK) == 0 && access(folder.c_str(), W_OK) == 0) return Access::write;
+  return has_log(path) ? Access::read : Access::immutable;
+}
+
+/// A store with a log is no part, and the log has its newest rows.
+Access access_without_locks(const std::string& path) {
+  const Access usual = access_to_read(path);
+  return has_log(path) ? usual : Access::immutable;
+}
+
+void use_wal(Database& database) {
+  if (database.text("PRAGMA journal_mode = WAL") != "wal")
+    throw CannotRun(database.path() +
+                    ": SQLite's WAL mode does not work on this file system; put the store on a local disk");
+  // A crash leaves no half transaction. After a power failure, the last rows may be lost, and are repeated.
+  // Those who run rows do not wait for the disk often: pages move from the log to the store 32 MB at a time.
+  database.run("PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 8192");
+}
+
+}  // namespace
+
+Store::Store(const std::string& path, const Plan& plan)
+    : claim_(std::in_place, path), database_(path, Access::write) {
+  database_.set_patience(kPatience);
+  if (is_empty(database_)) {
+    use_wal(database_);
+    create(plan);
+  } else {
+    schema_ = check_schema(database_);
+    use_wal(database_);
+    resume(plan);
+  }
+  read();
+  database_.opened();
+  database_.set_patience(kPatienceOfASweep);
+}
+
+Store::Store(const std::string& path, const Plan& plan, InMemory) : database_(path, Access::memory) {
+  std::error_code error;
+  if (fs::exists(path, error) && fs::file_size(path, error) != 0) {
+    Store file(path, WithoutLocks{});
+    database_.copy(file.database_);
+    schema_ = file.schema_;
+    resume(plan);
+  } else {
+    create(plan);
+  }
+  read();
+  database_.opened();
+}
+
+Store::Store(const std::string& path) : database_(path, access_to_read(path)) { begin_to_read(); }
+
+Store::Store(const std::string& path, WithoutLocks) : database_(path, access_without_locks(path)) {
+  begin_to_read();
+}
+
+std::string Store::bytes() {
+  const std::lock_guard lock(mutex_);
+  return database_.bytes();
+}
+
+void Store::begin_to_read() {
+  database_.set_patience(kPatience);
+  database_.run("PRAGMA query_only = ON; BEGIN");  // all that is read is of one instant
+  if (is_empty(database_)) throw InputError(database_.path() + ": is empty: no sweep has begun in it");
+  schema_ = check_schema(database_);
+  read();
+}
+
+void Store::create(const Plan& plan) {
+  Transaction transaction(database_);
+  create_schema(database_);
+  write_plan(database_, plan);
+  write_rows(database_, plan, {});
+  transaction.commit();
+}
+
+void Store::resume(Plan plan) {
+  Transaction transaction(database_);
+  const Stored stored = read_plan(database_, schema_);
+  if (const auto why = difference(stored.plan, plan))
+    throw InputError(
+        fmt::format("{} is the store of another sweep: {}; use another --store, or the options that the "
+                    "sweep started with",
+                    database_.path(), *why));
+  if (schema_ != Schema::present) migrate(stored);
+  plan.program = stored.plan.program;
+  write_names(database_, plan);
+  if (stored.plan.rows != plan.rows) write_rows(database_, plan, stored);
+  transaction.commit();
+}
+
+// Call this within a transaction. Each row must pass its old checksum before it gets a new one.
+void Store::migrate(const Stored& stored) {
+  std::map<std::int64_t, Measured> finished;
+  for (Statement results = database_.prepare("SELECT cell FROM results"); results.next();) {
+    const std::int64_t row = results.take_number();
+    finished.emplace(row, read_row(database_, row, schema_, stored.plan.program));
+  }
+  drop_schema(database_, schema_);
+  create_schema(database_);
+  write_plan(database_, stored.plan);
+  write_rows(database_, stored.plan, stored);
+  for (const auto& [row, measured] : finished) write_row(database_, row, measured);
+  schema_ = Schema::present;
+}
+
+void Store::read() {
+  Stored stored = read_plan(database_, schema_);
+  plan_ = std::move(stored.plan);
+  numbers_ = std::move(stored.numbers);
+  std::map<std::int64_t, std::size_t> indices;
+  for (std::size_t row = 0; row < numbers_.size(); ++row) indices[numbers_[row]] = row;
+  finished_.resize(numbers_.size());
+  Statement results = database_.prepare("SELECT cell FROM results");
+  while (results.next()) finished_[indices.at(results.take_number())] = true;
+}
+
+bool Store::has(std::size_t row) const {
+  const std::lock_guard lock(mutex_);
+  return finished_[row];
+}
+
+std::size_t Store::finished() const {
+  const std::lock_guard lock(mutex_);
+  return static_cast<std::size_t>(std::count(finished_.begin(), finished_.end(), true));
+}
+
+std::vector<Origin> Store::origins() {
+  const std::lock_guard lock(mutex_);
+  std::vector<Origin> all;
+  for (std::size_t row = 0; row < numbers_.size(); ++row)
+    if (finished_[row]) all.push_back(read_origin(database_, numbers_[row], schema_, plan_.program));
+  return all;
+}
+
+void Store::keep(std::size_t row, const Measured& measured) {
+  const std::lock_guard lock(mutex_);
+  HEARSAY_CHECK(!finished_[row], "a row is measured once");
+  if (claim_) claim_->hold();
+  Transaction transaction(database_);
+  write_row(database_, numbers_[row], measured);
+  transaction.commit();
+  finished_[row] = true;
+}
+
+std::vector<Measured> Store::load(std::span<const std::size_t> rows) {
+  const std::lock_guard lock(mutex_);
+  std::vector<Measured> all;
+  for (const std::size_t row : rows)
+    all.push_back(read_row(database_, numbers_[row], schema_, plan_.program));
+  return all;
+}
+
+}  // namespace hearsay::store

@@ -1,0 +1,82 @@
+#pragma once
+
+// What a sweep has measured so far, in a file that outlives it: docs/rules/formats.md.
+
+#include <cstddef>
+#include <cstdint>
+#include <mutex>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "store/claim.hpp"
+#include "store/plan.hpp"
+#include "store/rows.hpp"
+#include "store/sqlite.hpp"
+
+namespace hearsay::store {
+
+/// An SQLite file in WAL mode. A row is written in one transaction: it is stored completely or not at all,
+/// even if the process dies or the disk is full. A store is safe to use from several threads at once.
+class Store {
+ public:
+  /// Opens a store to fill it. Creates the store if there is no file at `path`, or an empty one. A store that
+  /// exists must have the same plan, but `plan` may have more rows. Then the store gets the new rows and
+  /// their order. It also gets the new names of the scenario and the command. Nobody else can fill the store
+  /// meanwhile. Another program may have started the sweep. A store of an earlier schema gets the present
+  /// one, with all of its rows.
+  ///
+  /// Throws InputError if the file is not a store, is damaged, cannot be written, or has another plan, and
+  /// says what differs. Throws CannotRun if another process fills or locks the file.
+  Store(const std::string& path, const Plan& plan);
+
+  /// Opens a store to read it, as it is at this instant. Another process may fill it meanwhile, and the file
+  /// need not be writable. It keeps its schema. Throws as above, and also if there is no file.
+  explicit Store(const std::string& path);
+
+  struct InMemory {};
+  struct WithoutLocks {};
+
+  /// Opens a copy of a store to fill it, as above. The file does not change, and need not exist.
+  Store(const std::string& path, const Plan& plan, InMemory);
+
+  /// Opens a store to read it, as above. Others may replace the file meanwhile, but must not write to it.
+  Store(const std::string& path, WithoutLocks);
+
+  /// All of a store in memory, as the bytes of its file.
+  std::string bytes();
+
+  const Plan& plan() const { return plan_; }
+
+  /// Whether a row is finished. `row` is its index in the plan.
+  bool has(std::size_t row) const;
+  std::size_t finished() const;
+
+  /// What measured each finished row.
+  std::vector<Origin> origins();
+
+  /// Stores the results of a row that is not finished yet. Throws CannotRun, or InputError if the file turns
+  /// out to be damaged. Then the store is unchanged.
+  void keep(std::size_t row, const Measured& measured);
+
+  /// The results of finished rows, in the order given. Throws InputError if they are damaged.
+  std::vector<Measured> load(std::span<const std::size_t> rows);
+
+ private:
+  void create(const Plan& plan);
+  void resume(Plan plan);
+  void migrate(const Stored& stored);
+  void begin_to_read();
+  void read();
+
+  std::optional<Claim> claim_;  // declared first, so that it outlives all that opens the file
+  Database database_;
+  Schema schema_ = Schema::present;
+  Plan plan_;
+  std::vector<std::int64_t> numbers_;  // of the rows in the file
+  mutable std::mutex mutex_;           // of the database and of what is finished
+  std::vector<bool> finished_;
+};
+
+}  // namespace hearsay::store

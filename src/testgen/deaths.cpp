@@ -1,0 +1,36 @@
+#include "testgen/deaths.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include "faults/selection.hpp"
+#include "scenario/groups.hpp"
+
+namespace hearsay::testgen {
+
+std::set<NodeId> deaths_in(const TestCase& test) {
+  std::set<NodeId> dead;
+  for (const Step& step : test.steps) {
+    if (!step.is_death() || !step.has("nodes")) continue;
+    const auto& selector = step.get<scenario::Selector>("nodes");
+    if (selector.kind == scenario::Selector::Kind::role) continue;
+    for (const NodeId node :
+         faults::Selection(selector, faults::context_of(step, test.seed, test.nodes), "nodes").nodes(0))
+      dead.insert(node);
+  }
+  return dead;
+}
+
+std::optional<std::string> lost_group(const scenario::Programs& program, NodeId nodes,
+                                      const std::set<NodeId>& dead) {
+  for (NodeId waiter = 0; program.server && waiter < nodes; ++waiter)
+    for (const std::string& name : scenario::server_of(program, waiter).after) {
+      std::vector<NodeId> group;
+      for (NodeId node = 0; node < nodes; ++node)
+        if (scenario::selects(program.names.at(name), node)) group.push_back(node);
+      if (!group.empty() && std::ranges::includes(dead, group)) return name;
+    }
+  return {};
+}
+
+}  // namespace hearsay::testgen

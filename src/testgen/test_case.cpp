@@ -1,0 +1,180 @@
+#include "testgen/test_case.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/units.hpp"
+#include "scenario/fault_writer.hpp"
+#include "scenario/given_secrets.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::testgen {
+namespace {
+
+void put_key(scenario::Table& table, const std::string& key, Value value) {
+  table.put({.key = key, .where = {}, .node = {.where = {}, .value = std::move(value)}});
+}
+
+Value as_text(std::string text) { return scenario::Text{std::move(text), {}}; }
+
+scenario::Table table_of_expectation(const scenario::Expectation& expectation) {
+  scenario::Table table;
+  if (expectation.condition.metric == scenario::Metric::signature)
+    put_key(table, "absent", as_text(expectation.condition.field));
+  else
+    put_key(table, "that", as_text(expectation.that));
+  if (expectation.others_warn) put_key(table, "others", as_text("warn"));
+  if (!expectation.during.empty()) put_key(table, "during", as_text(expectation.during));
+  if (expectation.severity == scenario::Severity::warn) put_key(table, "severity", as_text("warn"));
+  return table;
+}
+
+scenario::Table& section_of(scenario::Table& file, const std::string& name) {
+  if (name.empty()) return file;
+  if (file.find(name) == nullptr) put_key(file, name, scenario::Table());
+  return std::get<scenario::Table>(file.find(name)->node.value);
+}
+
+}  // namespace
+
+TestCase TestCase::of(const scenario::Scenario& scenario) {
+  TestCase test = {.seed = scenario.seed,
+                   .nodes = scenario.cluster.nodes,
+                   .versions = scenario.publish.versions,
+                   .interval = scenario.publish.interval,
+                   .quiet = scenario.clients.quiet,
+                   .budget = scenario.clients.budget,
+                   .clients = scenario.clients.count,
+                   .is_timed = scenario.clients.timed,
+                   .is_durable = scenario.programs.durable,
+                   .rest = *scenario.written,
+                   .warmup = scenario.run.warmup};
+  for (const scenario::Fault& fault : scenario.faults) test.steps.push_back(Step::of(fault));
+  for (const scenario::Expectation& each : scenario.expectations)
+    if (each.source == scenario::Expectation::Source::written) test.expectations.push_back(each);
+  if (test.find("network", "latency") != nullptr) test.latency = scenario.network.latency;
+  if (test.find("publish", "deadline") != nullptr || scenario.run.unstretched)
+    test.deadline = scenario.publish.deadline;
+  if (scenario.run.length > 0) test.length = scenario.run.length;
+  for (const auto& [section, key] : {std::pair("", "fault"),
+                                     {"", "expect"},
+                                     {"", "seed"},
+                                     {"cluster", "nodes"},
+                                     {"publish", "versions"},
+                                     {"publish", "interval"},
+                                     {"publish", "deadline"},
+                                     {"network", "latency"},
+                                     {"run", "length"},
+                                     {"run", "repeat"},
+                                     {"run", "first_runs"},
+                                     {"run", "exact_seed"},
+                                     {"run", "stretch"},
+                                     {"clients", "quiet"},
+                                     {"clients", "budget"},
+                                     {"clients", "count"}})
+    test.erase(section, key);
+  return scenario.programs.command.empty() ? test.set_text("", "world", "sim") : test.erase("", "world");
+}
+
+std::string TestCase::toml() const {
+  TestCase file = {.rest = rest};
+  const auto set_time = [&](const char* section, const char* key, std::optional<Duration> time) {
+    if (time) file.set_text(section, key, format_duration(*time));
+  };
+  const auto set_count = [&](const char* section, const char* key, std::optional<std::uint64_t> count) {
+    if (count) file.set(section, key, static_cast<std::int64_t>(*count));
+  };
+  set_count("", "seed", seed);
+  set_count("cluster", "nodes", nodes);
+  set_count("publish", "versions", versions);
+  if (versions > 0) set_time("publish", "interval", interval);
+  set_time("publish", "deadline", deadline);
+  set_time("run", "length", length);
+  set_time("clients", "quiet", quiet);
+  set_count("clients", "budget", budget);
+  set_count("clients", "count", clients);
+  if (latency) file.set("network", "latency", scenario::node_of(*latency).value);
+  if (!is_timed) file.set("clients", "timed", false);
+  if (!is_durable) file.set("nodes", "durable", false);
+
+  scenario::Array faults;
+  for (const Step& step : steps) faults.push_back({{}, step.table(warmup)});
+  if (!faults.empty()) file.set("", "fault", std::move(faults));
+  scenario::Array expected;
+  for (const scenario::Expectation& each : expectations) expected.push_back({{}, table_of_expectation(each)});
+  if (!expected.empty()) file.set("", "expect", std::move(expected));
+  scenario::conceal_commands(file.rest);
+  return scenario::to_readable_toml(file.rest);
+}
+
+TestCase& TestCase::set(const std::string& section, const std::string& key, Value value) {
+  put_key(section_of(rest, section), key, std::move(value));
+  return *this;
+}
+
+TestCase& TestCase::set_text(const std::string& section, const std::string& key, std::string text) {
+  return set(section, key, as_text(std::move(text)));
+}
+
+TestCase& TestCase::erase(const std::string& section, std::string_view key) {
+  if (find(section, key) == nullptr) return *this;
+  section_of(rest, section).erase(key);
+  if (section_of(rest, section).members.empty()) rest.erase(section);
+  return *this;
+}
+
+const scenario::Node* TestCase::find(const std::string& section, std::string_view key) const {
+  const scenario::Member* const outer = rest.find(section);
+  const scenario::Table* const table = section.empty()    ? &rest
+                                       : outer == nullptr ? nullptr
+                                                          : outer->node.as<scenario::Table>();
+  const scenario::Member* const member = table == nullptr ? nullptr : table->find(key);
+  return member == nullptr ? nullptr : &member->node;
+}
+
+std::vector<Knob> TestCase::knobs() const {
+  std::vector<Knob> all;
+  const auto add = [&](const scenario::Member* knobs, std::optional<std::size_t> group) {
+    if (knobs == nullptr) return;
+    for (const scenario::Member& knob : knobs->node.as<scenario::Table>()->members)
+      all.push_back({knob.key, *knob.node.as<scenario::Array>(), group});
+  };
+  if (const scenario::Node* const of_all = find("", "nodes"))
+    add(of_all->as<scenario::Table>()->find("knobs"), {});
+  if (const scenario::Node* const groups = find("nodes", "group"))
+    for (std::size_t i = 0; i < groups->as<scenario::Array>()->size(); ++i)
+      add(groups->as<scenario::Array>()->at(i).as<scenario::Table>()->find("knobs"), i);
+  return all;
+}
+
+const scenario::Node* TestCase::choice_of(const Knob& knob) const {
+  const scenario::Node* const found = knob.group ? find("nodes", "group") : find("", "nodes");
+  if (found == nullptr) return nullptr;
+  const scenario::Node& owner = knob.group ? found->as<scenario::Array>()->at(*knob.group) : *found;
+
+  const scenario::Member* const values = owner.as<scenario::Table>()->find("values");
+  const scenario::Member* const own =
+      values == nullptr ? nullptr : values->node.as<scenario::Table>()->find(knob.name);
+  return own == nullptr ? nullptr : &own->node;
+}
+
+TestCase& TestCase::pin(const Knob& knob, const scenario::Node& choice) {
+  scenario::Table* owner = &section_of(rest, "nodes");
+  if (knob.group)
+    owner = &std::get<scenario::Table>(
+        std::get<scenario::Array>(owner->find("group")->node.value).at(*knob.group).value);
+  put_key(section_of(*owner, "values"), knob.name, choice.value);
+  return *this;
+}
+
+Duration TestCase::steps_end() const {
+  Duration end = 0;
+  for (const Step& step : steps) end = std::max(end, step.end(nodes));
+  return end;
+}
+
+bool TestCase::has(scenario::Effect effect) const {
+  return std::ranges::count(steps, effect, &Step::effect) > 0;
+}
+
+}  // namespace hearsay::testgen

@@ -1,0 +1,133 @@
+#include "testgen/thresholds.hpp"
+
+#include <optional>
+#include <utility>
+
+#include "testgen/renumber.hpp"
+
+namespace hearsay::testgen {
+namespace {
+
+using Of = Threshold::Of;
+
+/// A round number between two, if they are more than a fifth apart.
+std::optional<std::int64_t> round_between(std::int64_t low, std::int64_t high, std::int64_t unit) {
+  if (5 * (high - low) <= high) return {};
+  while (20 * unit <= high - low) unit *= 10;
+  const std::int64_t middle = (low + high + unit) / 2 / unit * unit;
+  return low < middle && middle < high ? std::optional(middle) : std::nullopt;
+}
+
+/// The values that a bisection tries as long as each passes.
+std::vector<std::int64_t> bisections(std::int64_t passes, std::int64_t fails, std::int64_t unit) {
+  std::vector<std::int64_t> all;
+  while (const auto middle = round_between(all.empty() ? passes : all.back(), fails, unit))
+    all.push_back(*middle);
+  return all;
+}
+
+}  // namespace
+
+/// Tries those of the ascending `values` that are less than the one that fails, and moves the bounds.
+void Thresholds::narrow(Threshold& bounds, std::vector<std::int64_t> values, const Change& change) {
+  std::erase_if(values, [&](std::int64_t value) { return value >= bounds.fails; });
+  std::vector<TestCase> milder;
+  for (const std::int64_t value : values) change(milder.emplace_back(test_), value);
+  const std::vector<Oracle::Result> results = candidates_.take_first(milder);
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    if (results[i] == Oracle::Result::fails) bounds.fails = values[i];
+    if (results[i] != Oracle::Result::passes) continue;
+    bounds.passes = values[i];
+    bounds.passing = std::move(milder[i]);
+  }
+}
+
+/// Tries `values`, and then bisects. All values are multiples of `unit`.
+void Thresholds::find(Threshold bounds, const std::vector<std::int64_t>& values, std::int64_t unit,
+                      const Change& change) {
+  if (candidates_.oracle().is_spent()) return;
+  narrow(bounds, values, change);
+  for (std::int64_t before = -1; bounds.passes && std::exchange(before, bounds.fails) != bounds.fails;)
+    narrow(bounds, bisections(*bounds.passes, bounds.fails, unit), change);
+  bounds.is_least = bounds.fails <= values.front();
+  found_.push_back(std::move(bounds));
+}
+
+void Thresholds::try_defaults() {
+  std::vector<Threshold> each;
+  std::vector<Candidates::Change> changes;
+  for (const Knob& knob : test_.knobs())
+    if (test_.choice_of(knob) != nullptr) {
+      each.push_back({.of = Of::knob, .passes = 0, .knob = knob});
+      changes.emplace_back([knob](TestCase& test) { test.pin(knob, knob.choices.front()); });
+    }
+  if (const Duration slowest = test_.latency.value_or(DurationModel()).high; slowest > kFastLinks.high) {
+    each.push_back({.of = Of::latency, .fails = slowest, .passes = kFastLinks.high});
+    changes.emplace_back([](TestCase& test) { test.latency = kFastLinks; });
+  }
+  candidates_.take_each(changes, [&](std::size_t i, const TestCase& passing) {
+    found_.emplace_back(each[i]).passing = passing;
+  });
+}
+
+/// Many servers refuse to form a cluster of two.
+void Thresholds::find_nodes() {
+  std::vector<std::int64_t> values = {2, 3, 4, 5, 6, 7, 8, 9, 12, 16};
+  if (limits_.is_expensive) values.erase(values.begin());
+  if (!limits_.keeps_nodes && !limits_.needs_all_nodes)
+    find({Of::nodes, test_.nodes}, values, 1, [this](TestCase& test, std::int64_t nodes) {
+      keep_nodes(test, static_cast<NodeId>(nodes), limits_.program);
+    });
+}
+
+void Thresholds::shorten_steps() {
+  std::vector<Duration> values = {10 * kMillisecond, 300 * kMillisecond, 2 * kSecond, 8 * kSecond,
+                                  30 * kSecond};
+  const Duration unit = limits_.is_expensive ? kSecond : kMillisecond;
+  std::erase_if(values, [unit](Duration value) { return value < unit; });
+  for (std::size_t i = 0; i < test_.steps.size(); ++i)
+    if (const std::optional<Duration> length = test_.steps[i].length())
+      find({.of = Of::length, .fails = *length, .step = test_.steps[i].name}, values, unit,
+           [i](TestCase& test, Duration less) { test.steps[i].set_length(less); });
+}
+
+/// The writes take as long as before. Few writes often pass by chance, so that is no threshold.
+void Thresholds::write_less() {
+  constexpr std::int64_t kFew = 50;
+  if (std::cmp_less_equal(test_.versions, kFew)) return;
+  find({Of::writes, static_cast<std::int64_t>(test_.versions)}, {20, kFew, 150, 400}, 1,
+       [end = test_.writes_end()](TestCase& test, std::int64_t less) { test = publishing(test, less, end); });
+  std::erase_if(found_, [&](const Threshold& each) { return each.of == Of::writes && each.passes < kFew; });
+}
+
+/// Some programs lose versions when they are left alone. A slow program needs the long time, so a shorter
+/// one counts only if the usual one passes.
+void Thresholds::find_quiet() {
+  constexpr Duration kUsual = 10 * kSecond;
+  const TestCase before = test_;
+  TestCase usual = test_;
+  usual.quiet = kUsual;
+  if (const Duration quiet = test_.quiet.value_or(0);
+      quiet > kUsual && candidates_.take(usual) == Oracle::Result::passes)
+    find({.of = Of::quiet, .fails = quiet, .passes = kUsual, .passing = usual}, {quiet}, kSecond,
+         [](TestCase& test, Duration less) { test.quiet = less; });
+  candidates_.restore(before);
+}
+
+/// With distinct deltas, a wrong sum shows which adds it lacks. Only a counter takes this key.
+void Thresholds::make_deltas_distinct() {
+  const TestCase distinct = TestCase(test_).set_text("clients", "deltas", "distinct");
+  if (test_.versions <= 50 && candidates_.take(distinct) == Oracle::Result::passes)
+    found_.push_back({.of = Of::deltas, .passes = 0, .passing = distinct});
+}
+
+void Thresholds::find_again() {
+  std::erase_if(found_, [&](const Threshold& each) {
+    if (each.of == Of::nodes) return each.fails != test_.nodes;
+    return each.of != Of::writes || std::cmp_not_equal(each.fails, test_.versions);
+  });
+  try_defaults();
+  shorten_steps();
+}
+
+}  // namespace hearsay::testgen

@@ -1,0 +1,192 @@
+#include "triage/bug_report.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "base/shown.hpp"
+#include "checks/flaws.hpp"
+#include "checks/kinds.hpp"
+#include "faults/played.hpp"
+#include "report/markdown.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/pattern.hpp"
+#include "scenario/placeholders.hpp"
+#include "scenario/written.hpp"
+#include "triage/evidence.hpp"
+
+namespace hearsay::triage {
+namespace {
+
+using metrics::Journal;
+
+/// The first clause of what a failure says.
+std::string title_of(const std::string& text) {
+  return capitalized(text.substr(0, std::min({text.find(": "), text.find("; "), text.find(". ")})));
+}
+
+class BugReport {
+ public:
+  BugReport(const report::Result& result, const verdict::Failure& failure, const Examined& examined)
+      : result_(result),
+        examined_(examined),
+        scenario_(result.scenario),
+        failure_(failure),
+        finding_(failure.finding),
+        journal_(*result.outcome.programs.value().journal),
+        end_(finding_.ending ? finding_.at : result.outcome.duration),
+        steps_(faults::instructions_for(journal_, scenario_, end_)),
+        evidence_{quoter_,
+                  scenario_,
+                  journal_,
+                  finding_,
+                  examined.passing,
+                  steps_.empty() ? kNever : steps_.front().at,
+                  checks::shows_at(finding_, end_)} {}
+
+  std::string text(const std::string& hearsay) const {
+    std::string text =
+        fmt::format("# {}\n\n- Program: {}\n- Signature: {}\n- Found by: {}, with seed {}\n",
+                    quoter_.text(title_of(quoter_.masked(failure_.text()))), quoter_.text(result_.program),
+                    quoter_.text(failure_.signature()), quoter_.text(hearsay), scenario_.seed);
+    text += fmt::format(
+        "\n## Expected\n\n{}.\n\n## Seen\n\n{}.\n",
+        quoter_.text(capitalized(!finding_.flaw.should.empty()       ? finding_.flaw.should
+                                 : failure_.expectation.that.empty() ? "no warning"
+                                                                     : "that " + failure_.expectation.that)),
+        quoter_.text(capitalized(quoter_.masked(failure_.text()))));
+    for (const verdict::Failure& other : verdict::bugs_of(scenario_, result_.outcome))
+      if (other.signature() != failure_.signature())
+        text += fmt::format("\nThe same run also shows {}: {}.\n", quoter_.text(other.signature()),
+                            quoter_.text(other.text()));
+    if (const std::vector<Frame> stack = finding_.ending ? finding_.ending->stack : std::vector<Frame>();
+        !stack.empty()) {
+      std::string frames;
+      for (std::size_t i = 0; i < stack.size(); ++i) frames += fmt::format("#{} {}\n", i, stack[i].text());
+      text += fmt::format("\nThe stack of node {} at that moment:\n{}", finding_.node, quoter_.block(frames));
+    }
+    if (finding_.figure == checks::kReports)
+      text +=
+          "\nThe report of the detector:\n" + quoter_.block(fmt::format("{}", fmt::join(finding_.log, "\n")));
+    text += other_races() + stacks() + steps() + evidence_.operations() + thresholds() + evidence_.answers() +
+            evidence_.lines() + cluster() + repeat();
+    if (!quoter_.has_masked()) return text;
+    return text +
+           "\nThis report and the page show `***` for what looks like a secret. The logs, the packets and "
+           "the history may still have it. So may the scenario, if the description spells it out.\n";
+  }
+
+ private:
+  std::string other_races() const {
+    std::set<std::string> places = examined_.races;
+    for (const metrics::Finding& each : result_.outcome.programs.value().findings)
+      if (each.counts_as == finding_.counts_as) places.insert(each.places.begin(), each.places.end());
+    if (places.size() < 2) return "";
+    std::string text = "\nThe races with this signature name several lines, so they may be several bugs:\n\n";
+    for (const std::string& each : places) text += fmt::format("- {}\n", quoter_.text(each));
+    return text;
+  }
+
+  /// An empty line ends the stack of a thread. Those that wait for a lock come first.
+  std::string stacks() const {
+    constexpr std::size_t kMostThreads = 40;
+    static const scenario::Pattern locks(
+        R"(semacquire|sync\.(?:RW)?Mutex|chan send|mutex_lock|rwlock|BLOCKED|acquire_lock)");
+    std::string text;
+    for (const auto& [node, lines] : journal_.stacks) {
+      std::vector<std::string> threads(1);
+      for (const std::string& line : lines)
+        line.empty() ? threads.emplace_back() : threads.back().append(line) += '\n';
+      std::erase(threads, "");
+      if (threads.empty()) continue;
+      std::ranges::stable_partition(threads, [](const std::string& each) { return locks.is_in(each); });
+      const std::string which =
+          threads.size() > kMostThreads ? fmt::format("{} of its {}", kMostThreads, threads.size()) : "its";
+      threads.resize(std::min(threads.size(), kMostThreads));
+      text += fmt::format("\nNode {} runs, but no longer answers at the end. The stacks of {} threads:\n{}",
+                          node, which, quoter_.block(fmt::format("{}", fmt::join(threads, "\n"))));
+    }
+    return text;
+  }
+
+  std::string cluster() const {
+    std::string commands;
+    for (const Journal::Start& start : journal_.starts)
+      commands += fmt::format("# node {}\n{}\n", start.node, start.command);
+    const DurationModel latency = scenario_.network.latency.value_or(DurationModel{});
+    std::string text = fmt::format("\n## The cluster\n\nIt has {}. A message between two takes {}{}.\n{}",
+                                   shown_count(scenario_.cluster.nodes, "node"), format_duration(latency.low),
+                                   latency.high == latency.low ? ""
+                                   : latency.high == kNever    ? " or more"
+                                                               : " to " + format_duration(latency.high),
+                                   quoter_.block(commands));
+    if (!scenario_.programs.server || journal_.starts.empty()) return text;
+    std::set<std::pair<const scenario::Server*, std::string>> shown;  // each file of each group
+    for (const Journal::Start& start : journal_.starts)
+      for (const auto& [name, content] : start.files)
+        if ((name.starts_with('/') || start.command.find(name) != std::string::npos) &&
+            shown.emplace(&scenario::server_of(scenario_.programs, start.node), name).second)
+          text += fmt::format("\nThe file {} of node {}:\n{}", quoter_.text(name), start.node,
+                              quoter_.block(content));
+    return text;
+  }
+
+  std::string thresholds() const {
+    std::string text = examined_.thresholds.empty() ? "" : "\n## Failure threshold\n\n";
+    for (const std::string& line : examined_.thresholds)
+      text += fmt::format("- {}.\n", quoter_.text(capitalized(line)));
+    return examined_.story.empty() ? text
+                                   : text + "\n## Timeline\n" +
+                                         quoter_.block(fmt::format("{}", fmt::join(examined_.story, "\n")));
+  }
+
+  std::string steps() const {
+    std::string text =
+        "\n## Steps\n\nTimes count from the moment at which the cluster has formed.\n\n" +
+        report::markdown_line({"time", "step", "its name"}) +
+        report::markdown_rule({report::Align::right, report::Align::left, report::Align::left});
+    std::multimap<Tick, std::pair<std::string, std::string>> rows;
+    for (const faults::Instruction& step : steps_) rows.insert({step.at, {step.text, step.name}});
+    if (const scenario::Publish& publish = scenario_.publish; publish.versions > 0)
+      rows.insert({publish.interval,
+                   {fmt::format("Make {}, one every {}.", shown_count(publish.versions, "write"),
+                                format_duration(publish.interval)),
+                    ""}});
+    rows.insert({evidence_.shows, {"The failure shows.", ""}});
+
+    for (const auto& [at, row] : rows)
+      text += report::markdown_line({shown_time(at), quoter_.masked(row.first), row.second});
+    return text;
+  }
+
+  std::string repeat() const {
+    return fmt::format(
+        "\n## To reproduce\n{}\n{} `page.html` shows every message.\n", quoter_.block(result_.command),
+        result_.outcome.lag
+            ? "This program runs in real time, so another run may differ."
+            : "Hearsay runs the unmodified program in virtual time, so the same seed gives the same run.");
+  }
+
+  const report::Result& result_;
+  const Examined& examined_;
+  const scenario::Scenario& scenario_;
+  const verdict::Failure& failure_;
+  const metrics::Finding& finding_;
+  const Journal& journal_;
+  Tick end_;
+  std::vector<faults::Instruction> steps_;
+  Quoter quoter_{scenario_};
+  Evidence evidence_;
+};
+
+}  // namespace
+
+std::string report_on(const report::Result& result, const verdict::Failure& failure, const Examined& examined,
+                      const std::string& hearsay) {
+  return BugReport(result, failure, examined).text(hearsay);
+}
+
+}  // namespace hearsay::triage

@@ -1,0 +1,28 @@
+#pragma once
+
+// report.md: a failure as a maintainer of the program wants to read it.
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "report/report.hpp"
+#include "triage/passing_run.hpp"
+#include "verdict/failure.hpp"
+
+namespace hearsay::triage {
+
+/// What is known of a failure besides its run.
+struct Examined {
+  std::vector<std::string> thresholds = {};  ///< in words
+  std::vector<std::string> story = {};
+  std::optional<PassingRun> passing = {};
+  std::set<std::string> races = {};  ///< The places of the races with its signature in other runs.
+};
+
+/// The outcome must have a journal. `hearsay` names this release.
+std::string report_on(const report::Result& result, const verdict::Failure& failure, const Examined& examined,
+                      const std::string& hearsay);
+
+}  // namespace hearsay::triage

@@ -1,0 +1,177 @@
+#include "triage/explain.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "checks/judge.hpp"
+#include "triage/remedies.hpp"
+#include "triage/shrink.hpp"
+#include "triage/story.hpp"
+
+namespace hearsay::triage {
+namespace {
+
+using metrics::Event;
+using scenario::Scenario;
+
+/// Records how one version spreads.
+class Witness final : public metrics::EventSink {
+ public:
+  explicit Witness(Version version) : version_(version) {}
+
+  /// The event in which the last node learned it. Nothing if no node did.
+  const std::optional<Event>& last() const { return last_; }
+
+  /// The messages that would have told it to nodes that lack it.
+  std::vector<MissedMessage> missed() const {
+    std::vector<MissedMessage> all = missed_;
+    std::erase_if(all, [this](const MissedMessage& missed) { return holders_.contains(missed.to); });
+    return all;
+  }
+
+ private:
+  bool is_about_it(const Event& event) const {
+    return event.version == version_ || std::ranges::find(event.more, version_) != event.more.end();
+  }
+
+  void happened(const Event& event) override {
+    if (event.kind == Event::Kind::up || event.kind == Event::Kind::down) {
+      const auto holder = holders_.find(event.to);
+      if (holder != holders_.end() && holder->second != event.life) holders_.erase(holder);  // it was wiped
+    }
+    if (!is_about_it(event)) return;
+    if (event.kind == Event::Kind::learn) {
+      holders_[event.to] = event.life;
+      last_ = event;
+    }
+    const bool garbled = event.kind == Event::Kind::send && (event.marks & kGarbled) != 0;
+    const bool taken = event.kind == Event::Kind::send && event.fate != kGoesOn;
+    if (taken || garbled || event.kind == Event::Kind::fail)
+      missed_.push_back({event.at, event.from, event.to, event.fate, garbled});
+  }
+  void reached(Tick) override {}
+
+  Version version_;
+  std::map<NodeId, Life> holders_;
+  std::optional<Event> last_;
+  std::vector<MissedMessage> missed_;
+};
+
+/// What a program did wrong with a version.
+std::string wrong_with(Version version, const metrics::Outcome& outcome) {
+  if (outcome.programs)
+    for (const metrics::Finding& finding : checks::mistakes_in(*outcome.programs))
+      if (finding.version == version) return finding.text;
+  return "";
+}
+
+std::optional<Followed> follow(runner::Runner& runner, Scenario scenario, Version version) {
+  scenario.programs.logs.clear();
+  Witness witness(version);
+  const metrics::Outcome outcome = run_again(runner, scenario, &witness);
+  if (runner.interrupted()) return {};
+  const auto record = std::ranges::find(outcome.versions, version, &metrics::VersionRecord::version);
+  if (record == outcome.versions.end()) return Followed{version};
+  return Followed{version, *record, witness.last(), wrong_with(version, outcome), witness.missed()};
+}
+
+OtherSeeds look_in_simulation(runner::Runner& runner, Scenario scenario) {
+  constexpr std::uint64_t kMostSeeds = 1'000;
+  constexpr std::uint64_t kMostMessages = 20'000'000;
+  OtherSeeds looked;
+  std::uint64_t messages = 0;
+  while (looked.seeds + 1 < kMostSeeds && messages < kMostMessages && !runner.interrupted()) {
+    ++scenario.seed;
+    const metrics::Outcome outcome = run_again(runner, scenario);
+    messages += outcome.messages.sent;
+    if (!lost_in(outcome).empty()) return {looked.seeds, scenario.seed};
+    ++looked.seeds;
+  }
+  return looked;
+}
+
+OtherSeeds look_in_programs(runner::Runner& runner, Scenario scenario) {
+  constexpr std::uint32_t kSeeds = 20;
+  scenario.programs.logs.clear();  // they belong to the seed that is explained
+  ++scenario.seed;
+  const auto outcome = runner::run_merged(runner, scenario, kSeeds);
+  if (!outcome) return {};
+  const auto lost = std::ranges::find(outcome->versions, metrics::End::lost, &metrics::VersionRecord::end);
+  if (lost != outcome->versions.end()) return {lost->run, scenario.seed + lost->run};
+  const std::vector<metrics::Finding> mistakes = checks::mistakes_in(outcome->programs.value());
+  if (mistakes.empty()) return {kSeeds};
+  return {mistakes.front().run, scenario.seed + mistakes.front().run};
+}
+
+std::vector<verdict::Failure> failures_to_tell(const Scenario& scenario, const metrics::Outcome& outcome) {
+  std::vector<verdict::Failure> all = verdict::failures_of(scenario, outcome);
+  const bool loses = !lost_in(outcome).empty();
+  std::erase_if(all, [&](const verdict::Failure& each) {
+    return loses && each.figure == nullptr && (each.is_loss || !outcome.programs);
+  });
+  return all;
+}
+
+Cause cause_of(runner::Runner& runner, const Scenario& scenario, const verdict::Failure& failure) {
+  testgen::TestCase test = testgen::TestCase::of(scenario);
+  test.expectations = {failure.expectation};
+  Cause cause;
+  std::vector<Scenario> fewer;
+  std::vector<std::string> left_out;
+  for (std::size_t i = 0; i < test.steps.size(); ++i) {
+    testgen::TestCase other = test;
+    other.steps.erase(other.steps.begin() + static_cast<std::ptrdiff_t>(i));
+    if (std::optional<Scenario> without = variant_of(scenario, other)) {
+      fewer.push_back(*std::move(without));
+      left_out.push_back(test.steps[i].name);
+    }
+  }
+  const auto take = [&](std::size_t i, const runner::Runs& run) {
+    const metrics::Outcome* const outcome = runner::outcome_unless_refused(run);
+    if (outcome == nullptr) return true;
+    const bool fails =
+        verdict::judge(fewer[i], *outcome).expectations.front().verdict == verdict::Verdict::fail;
+    (fails ? cause.spares : cause.needs).push_back(left_out[i]);
+    return true;
+  };
+  runner::Watch watch;
+  runner.run_each(fewer, take, watch);
+  if (scenario.programs.command.empty() || failure.finding.node == kInitiator) return cause;
+  Story story;
+  runner::run_once(runner, variant_of(scenario, test).value(), &story);
+  cause.story = story.lines(scenario, failure.finding);
+  return cause;
+}
+
+}  // namespace
+
+std::optional<Explanation> explain(runner::Runner& runner, const Scenario& scenario,
+                                   std::optional<Version> version, runner::Listener& listener) {
+  const metrics::Outcome before = run_again(runner, scenario);
+  Explanation found = {.versions = before.versions.size(),
+                       .lost = lost_in(before),
+                       .has_real_time = before.programs && before.lag};
+  if (scenario.programs.command.empty() && scenario.world != "sim" && !runner.interrupted())
+    if (const auto live = runner::run_merged(runner, scenario, 1, listener)) found.lost_live = lost_in(*live);
+  if (runner.interrupted()) return {};
+  found.failures = failures_to_tell(scenario, before);
+  if (found.lost.empty() && !found.has_real_time) {
+    if (!found.failures.empty())
+      found.cause = cause_of(runner, scenario, found.failures.front());
+    else
+      found.other_seeds =
+          before.programs ? look_in_programs(runner, scenario) : look_in_simulation(runner, scenario);
+  }
+  if (runner.interrupted()) {
+    found.cause.reset();
+    found.other_seeds.reset();
+  }
+  if (version) found.followed = follow(runner, scenario, *version);
+  if (!found.lost.empty()) found.remedies = remedies(runner, scenario, before, listener);
+  if (!found.remedies.empty()) found.usual = usual_rate(runner, scenario);
+  if (runner.interrupted()) found.remedies.clear();
+  return found;
+}
+
+}  // namespace hearsay::triage

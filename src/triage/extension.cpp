@@ -1,0 +1,33 @@
+#include "triage/extension.hpp"
+
+#include "scenario/difference.hpp"
+#include "scenario/groups.hpp"
+#include "scenario/written.hpp"
+
+namespace hearsay::triage {
+namespace {
+
+/// Takes back the faults, the expectations and the times that only the description has, as `try` does.
+void overrule_scenario_of(const testgen::TestCase& description, testgen::TestCase& test) {
+  const auto is_inherited = [&](const char* section, const char* key) {
+    return description.find(section, key) != nullptr && test.find(section, key) == nullptr;
+  };
+  for (const auto& [section, key] : {std::pair("", "fault"), {"", "expect"}, {"network", "group"}})
+    if (is_inherited(section, key)) test.set(section, key, scenario::Array());
+  for (const auto& [key, none] : {std::pair("warmup", "0s"), {"settle", "0s"}, {"length", "1us"}})
+    if (is_inherited("run", key)) test.set_text("run", key, none);
+}
+
+}  // namespace
+
+std::string keys_beyond(const scenario::Scenario& description, testgen::TestCase file,
+                        const std::string& command) {
+  if (command == description.programs.command) file.erase("nodes", "command");
+  if (scenario::has_containers(description.programs))
+    for (const char* key : {"image", "group", "secrets", "date", "build"}) file.erase("nodes", key);
+  file.erase("", "known").erase("", "search");
+  overrule_scenario_of({.rest = *description.written}, file);
+  return scenario::to_readable_toml(scenario::difference(file.rest, *description.written));
+}
+
+}  // namespace hearsay::triage

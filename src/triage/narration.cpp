@@ -1,0 +1,292 @@
+#include "triage/narration.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <compare>
+#include <cstdint>
+#include <cstdlib>
+#include <iterator>
+#include <map>
+#include <numeric>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "checks/kinds.hpp"
+#include "triage/passage.hpp"
+#include "triage/story.hpp"
+
+namespace hearsay::triage {
+namespace {
+
+using metrics::Event;
+
+/// Whether a fault did something to a message.
+bool is_hit_by_fault(const Event& sent) {
+  return sent.fate != kGoesOn || (sent.marks & (kCut | kGarbled | kHeldBack)) != 0;
+}
+
+/// What the events of a passage have in common.
+struct Likeness {
+  Event::Kind kind;
+  Weight weight;
+  std::string fate = {};  // of messages; empty: they arrive
+  Fate fault = kGoesOn;   // whose window opens
+  bool tells = false;     // the version of the story
+  NodeId from = 0;
+  NodeId to = 0;
+  std::string type = {};
+  std::size_t period = 0;
+
+  friend auto operator<=>(const Likeness&, const Likeness&) = default;
+};
+
+class Narration {
+ public:
+  Narration(const scenario::Scenario& scenario, const std::vector<Event>& events,
+            const metrics::Finding& flaw)
+      : scenario_(scenario), events_(events), version_(flaw.version), node_(flaw.node) {
+    const checks::Figure* const figure = checks::figure_named(flaw.figure);
+    const bool lasts = figure != nullptr && figure->story == checks::Figure::Story::members;
+    if (version_ == 0 && !lasts) end_ = flaw.at;
+    if (scenario.programs.command.empty()) find_who_lacks();
+    for (const Event& event : events)
+      if (is_write(event) && event.version == version_) key_ = event.key;
+    for (const Event& event : events) {
+      if (event.kind == Event::Kind::down || event.kind == Event::Kind::up)
+        changes_[event.to].push_back(&event);
+      if (is_write(event) && version_ != 0 && event.version == version_) {
+        written_ = std::min(written_, event.at);
+        writer_ = event.to;
+      }
+      writes_ += is_write(event) ? 1 : 0;
+      is_told_ |= is_send(event) && event.to == node_ && tells(event);
+    }
+    if (written_ == kNever) written_ = 0;
+    if (node_ == kInitiator) node_ = writer_;
+  }
+
+  std::vector<std::string> lines() const {
+    std::vector<Passage> all = passages(false);
+    std::size_t essential = 0;
+    for (const Passage& passage : all)
+      essential += passage.weight == Weight::essential ? wording().lines_of(passage).size() : 0;
+    if (essential >= Story::kMostLines) all = passages(true);
+    const std::vector<bool> is_kept = choose(all);
+    std::vector<std::string> lines;
+    std::size_t left_out = 0;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      if (!is_kept[i]) left_out += all[i].times;
+      if (is_kept[i]) std::ranges::move(wording().lines_of(all[i]), std::back_inserter(lines));
+    }
+    if (left_out > 0) lines.push_back(fmt::format("{:>7}  (other events, not shown: {})", "", left_out));
+    return lines;
+  }
+
+ private:
+  /// The flaw of a model names no node. The story is about the first version that a node never learned.
+  void find_who_lacks() {
+    std::map<Version, std::set<NodeId>> holders;
+    for (const Event& event : events_)
+      if (event.kind == Event::Kind::learn) holders[event.version].insert(event.to);
+    for (const auto& [version, nodes] : holders) {
+      if (nodes.size() == scenario_.cluster.nodes) continue;
+      version_ = version;
+      for (node_ = 0; nodes.contains(node_);) ++node_;
+      return;
+    }
+  }
+
+  Wording wording() const { return {scenario_, version_, key_}; }
+  bool tells(const Event& event) const { return wording().tells(event); }
+
+  /// What became of a message that did not simply arrive. Empty if it did.
+  std::string mishap_of(const Event& sent) const {
+    if (sent.fate != kGoesOn)
+      return scenario_.faults.at(sent.fate - 1U).effect == scenario::Effect::separates
+                 ? "the partition drops it"
+                 : "the network drops it";
+    if ((sent.marks & kCut) != 0) return "its connection breaks";
+    if ((sent.marks & kGarbled) != 0) return "it is corrupted";
+    if ((sent.marks & kHeldBack) != 0) return "the network holds it back";
+    if (sent.is_packet) return "";  // a server takes packets before it is ready
+    bool is_down = false;
+    // A node that goes down at the instant of arrival may have crashed on this message.
+    for (const Event* change : changes_of(sent.to))
+      if (change->at < sent.at + sent.duration + (change->kind == Event::Kind::up ? 1 : 0))
+        is_down = change->kind == Event::Kind::down;
+    if (is_down) return "that node is down";
+    return sent.copy > 0 ? "a copy arrives" : "";
+  }
+
+  const std::vector<const Event*>& changes_of(NodeId node) const {
+    static const std::vector<const Event*> none;
+    const auto found = changes_.find(node);
+    return found == changes_.end() ? none : found->second;
+  }
+
+  /// Hearsay does not see versions in all messages. If it saw none on the way to the node, any message to it
+  /// may have had the version.
+  Weight weight_of(const Event& event, bool is_hit) const {
+    if (is_write(event)) return tells(event) ? Weight::essential : Weight::cause;
+    if (is_window(event)) return Weight::essential;
+    if (event.connection.is_event())
+      return event.from == node_ || event.to == node_ ? Weight::cause : Weight::context;
+    if (is_belief(event)) return event.from == node_ || event.to == node_ ? Weight::cause : Weight::context;
+    if (!is_send(event) && event.kind != Event::Kind::up && scenario_.programs.server)
+      return Weight::essential;  // It is a step.
+    if (!is_send(event)) return event.to == node_ || event.to == writer_ ? Weight::essential : Weight::cause;
+    if (event.to == node_ && tells(event)) return Weight::essential;
+    const bool is_since = event.at >= written_;
+    if (is_hit && is_since && event.to == node_ && !is_told_) return Weight::essential;
+    const bool is_near = event.to == node_ || event.from == node_;
+    const bool is_of_others = version_ != 0 && event.version != 0 && !tells(event);
+    if (is_hit) return tells(event) || (is_near && !is_of_others) ? Weight::cause : Weight::context;
+    return tells(event) || is_near ? Weight::context : Weight::none;
+  }
+
+  /// Events of different periods never share a passage. Many writes share one, and so does what a node comes
+  /// to believe in one instant. If `is_coarse`, so do all essential messages of one fate, and the restarts of
+  /// a node.
+  Likeness likeness_of(const Event& event, std::size_t period, bool is_coarse) const {
+    constexpr std::size_t kMostWrites = 5;
+    const std::string fate = is_send(event) ? mishap_of(event) : "";
+    Likeness like = {event.kind, weight_of(event, !fate.empty()), fate};
+    if (is_window(event)) like.fault = event.fate;
+    if (is_window(event)) like.type = event.type;
+    if (is_window(event) || (is_write(event) && !tells(event) && writes_ > kMostWrites)) return like;
+    if (is_belief(event)) {
+      like.from = event.from;
+      like.type = event.is_outdated ? "outdated" : "";
+      like.period = static_cast<std::size_t>(std::max<Tick>(event.at, 0) / kMillisecond);
+      return like;
+    }
+    like.tells = tells(event);
+    like.to = event.to;
+    if (event.kind == Event::Kind::change) like.type = event.type;
+    if (is_coarse && like.weight == Weight::essential) return like;
+    like.from = event.from;
+    like.type = event.connection.is_event() ? event.connection.words("") : event.is_packet ? "" : event.type;
+    like.period = period;
+    return like;
+  }
+
+  /// A passage has the messages of one type and fate between two nodes, until one of the two goes down or
+  /// comes up.
+  std::vector<Passage> passages(bool is_coarse) const {
+    std::map<Likeness, std::size_t> places;
+    std::map<NodeId, std::size_t> changes;
+    std::vector<Passage> all;
+    for (const Event* event : in_order()) {
+      const std::size_t period = is_send(*event) ? changes[event->from] + changes[event->to] : all.size();
+      const Likeness like = likeness_of(*event, period, is_coarse);
+      if (event->kind == Event::Kind::down || event->kind == Event::Kind::up) ++changes[event->to];
+      const auto [place, is_new] = places.emplace(like, all.size());
+      if (is_new) all.push_back({like.weight, event, like.fate});
+      Passage& passage = all[place->second];
+      passage.last = event->at;
+      ++passage.times;
+      passage.senders.insert(event->from);
+      passage.receivers.insert(event->to);
+      passage.has_one_type &= event->type == passage.first->type;
+      passage.has_same_versions &=
+          event->version == passage.first->version && event->more == passage.first->more;
+    }
+    return all;
+  }
+
+  /// The events that a story may tell. A write causes what is sent in its instant. If a node acts and goes
+  /// down in one instant, it acted first. That a new node knows nobody yet is no news, and neither is the
+  /// ordinary traffic of servers.
+  std::vector<const Event*> in_order() const {
+    std::vector<const Event*> order;
+    std::set<std::pair<NodeId, Tick>> downs;
+    std::set<std::pair<NodeId, Tick>> changes;
+    std::set<Tick> exchanges;  // when they began
+    for (const Event& event : events_) {
+      if (event.kind == Event::Kind::down) downs.emplace(event.to, event.at);
+      if (event.kind == Event::Kind::change) changes.emplace(event.to, event.at);
+      if (event.connection.ends_exchange()) exchanges.insert(event.at - event.connection.age);
+    }
+    std::map<NodeId, std::set<NodeId>> met;  // by each node since it came up
+    for (const Event& event : events_) {
+      if (event.kind == Event::Kind::up) met[event.to].clear();
+      if (const auto known = met.find(event.from); is_belief(event) && known != met.end()) {
+        if (event.kind == Event::Kind::believes_alive) known->second.insert(event.to);
+        if (!known->second.contains(event.to)) continue;
+      }
+      const bool is_ready_at_once =
+          event.kind == Event::Kind::up && scenario_.programs.server &&
+          changes.upper_bound({event.to, event.at - kSecond}) != changes.upper_bound({event.to, event.at});
+      const bool is_exchange =
+          event.connection.is_event() && exchanges.contains(event.at - event.connection.age);
+      const bool may_have_version =
+          version_ != 0 && event.to == node_ && event.at >= written_ && is_hit_by_fault(event);
+      const bool is_ordinary =
+          event.is_packet && !may_have_version && (!event.connection.is_event() || is_exchange);
+      if (event.at <= end_ && !is_ready_at_once && !is_ordinary &&
+          !(is_window(event) && wording().words_of_window(event).empty()) &&
+          (event.kind != Event::Kind::learn || is_write(event)))
+        order.push_back(&event);
+    }
+    std::ranges::stable_sort(order, {}, [&](const Event* event) {
+      const bool is_back_at_once = event->kind == Event::Kind::up && downs.contains({event->to, event->at});
+      return std::tuple(event->at, is_back_at_once, event->kind != Event::Kind::change,
+                        event->kind == Event::Kind::down, is_send(*event));
+    });
+    return order;
+  }
+
+  /// Keeps what matters most. Of equal passages, it keeps those nearest to the write, or to the moment of a
+  /// mistake.
+  std::vector<bool> choose(const std::vector<Passage>& all) const {
+    std::vector<std::size_t> order(all.size());
+    std::iota(order.begin(), order.end(), 0);
+    std::ranges::stable_sort(order, {}, [&](std::size_t i) {
+      const Passage& passage = all[i];
+      return std::pair(passage.weight,
+                       end_ == kNever ? std::abs(passage.first->at - written_) : end_ - passage.last);
+    });
+    std::vector<bool> is_kept(all.size());
+    std::size_t lines = 0;
+    for (const std::size_t i : order) {
+      lines += wording().lines_of(all[i]).size();
+      const Weight weight = all[i].weight;
+      const bool is_aside = weight == Weight::none && node_ != kInitiator && all.size() >= Story::kMostLines;
+      if (weight != Weight::essential && (lines >= Story::kMostLines || is_aside)) break;
+      is_kept[i] = true;
+    }
+    return is_kept;
+  }
+
+  const scenario::Scenario& scenario_;
+  const std::vector<Event>& events_;
+  Version version_;             // 0: the flaw is about no version
+  std::uint32_t key_ = 0;       // In a map, that version writes this key.
+  NodeId node_;                 // kInitiator: about no node
+  NodeId writer_ = kInitiator;  // got the version from a client
+  Tick written_ = kNever;
+  std::size_t writes_ = 0;
+  Tick end_ = kNever;                                    // of the story
+  bool is_told_ = false;                                 // some message to the node had the version
+  std::map<NodeId, std::vector<const Event*>> changes_;  // when each node went down and came up
+};
+
+}  // namespace
+
+bool is_for_stories(const Event& event) {
+  if (is_send(event))
+    return event.from != kInitiator && !event.is_of_machine &&
+           (!event.is_packet || event.connection.is_event() || is_hit_by_fault(event));
+  return is_window(event) || is_belief(event) || event.kind == Event::Kind::learn ||
+         event.kind == Event::Kind::down || event.kind == Event::Kind::up ||
+         event.kind == Event::Kind::change;
+}
+
+std::vector<std::string> narrate(const scenario::Scenario& scenario, const std::vector<Event>& events,
+                                 const metrics::Finding& flaw) {
+  return Narration(scenario, events, flaw).lines();
+}
+
+}  // namespace hearsay::triage

@@ -1,0 +1,116 @@
+#include "triage/passage.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "base/shown.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "faults/played.hpp"
+#include "report/table.hpp"
+#include "scenario/groups.hpp"
+#include "triage/story.hpp"
+#include "workload/kinds.hpp"
+
+namespace hearsay::triage {
+namespace {
+
+using metrics::Event;
+
+std::string time_in_story(Tick at) {
+  return format_duration(std::max<Tick>(at, 0) / kMillisecond * kMillisecond);
+}
+
+std::string named(const scenario::Scenario& scenario, const std::set<NodeId>& nodes) {
+  constexpr std::size_t kMostNamed = 5;
+  if (nodes.size() > kMostNamed) return fmt::format("{} nodes", nodes.size());
+  return scenario::nodes_in_words(scenario.programs, nodes);
+}
+
+}  // namespace
+
+bool Wording::tells(const Event& event) const {
+  if (scenario::is_map(scenario_) && version_ != 0 && is_write(event)) return event.key == key_;
+  return version_ != 0 && (event.version == version_ || std::ranges::count(event.more, version_) > 0);
+}
+
+std::vector<std::string> Wording::lines_of(const Passage& passage) const {
+  constexpr std::size_t kIndent = 9;
+  std::string text = sentence(passage);
+  if (passage.times > 1 && !is_belief(*passage.first)) text += fmt::format(", {} times", passage.times);
+  if (time_in_story(passage.last) != time_in_story(passage.first->at))
+    text += " until " + time_in_story(passage.last);
+  std::istringstream wrapped(fmt::format("{:>7}  {}", time_in_story(passage.first->at),
+                                         report::wrapped(text, kIndent, Story::kWidth)));
+  std::vector<std::string> lines;
+  for (std::string line; std::getline(wrapped, line);) lines.push_back(line);
+  return lines;
+}
+
+std::string Wording::words_of_window(const Event& event) const {
+  const scenario::Fault& rule = scenario_.faults.at(event.fate - 1U);
+  return scenario::is_cued(rule) ? event.type : faults::narration_of(rule, scenario_);
+}
+
+std::string Wording::sentence(const Passage& passage) const {
+  const Event& event = *passage.first;
+  if (is_window(event)) return words_of_window(event);
+  if (event.connection.is_event())
+    return fmt::format("{} {}{}{}", named(scenario_, {event.from}),
+                       event.connection.words(named(scenario_, {event.to})), passage.fate.empty() ? "" : ": ",
+                       passage.fate);
+  if (!is_send(event) && !event.type.empty())
+    return fmt::format("{} {}", named(scenario_, {event.to}), event.type);
+  if (event.kind == Event::Kind::down) return fmt::format("{} goes down", named(scenario_, {event.to}));
+  if (event.kind == Event::Kind::up)
+    return fmt::format("{} is {}", named(scenario_, {event.to}),
+                       scenario_.programs.server ? "ready" : "up again");
+  if (event.is_outdated)
+    return fmt::format("{} knows only an earlier incarnation of {}", named(scenario_, {event.from}),
+                       named(scenario_, passage.receivers));
+  if (is_belief(event))
+    return fmt::format("{} marks {} as {}", named(scenario_, {event.from}),
+                       named(scenario_, passage.receivers),
+                       event.kind == Event::Kind::believes_alive ? "alive" : "dead");
+  if (is_send(event))
+    return fmt::format("{} send{} {} to {}: {}", named(scenario_, passage.senders),
+                       passage.senders.size() == 1 ? "s" : "", what_is_sent(passage),
+                       named(scenario_, {event.to}), passage.fate.empty() ? "it arrives" : passage.fate);
+  const workload::Kind& kind = workload::kind_named(scenario_.programs.workload);
+  if (passage.times > 1 && !tells(event))
+    return kind.is_sum()                                  ? "a client adds a number"
+           : version_ == 0 || scenario::is_map(scenario_) ? "a client writes"
+                                                          : "a client makes another write";
+  if (scenario::is_map(scenario_)) {
+    return fmt::format("a client {} key {} at {}",
+                       event.deletes ? "deletes" : fmt::format("writes {} to", event.version), event.key,
+                       named(scenario_, {event.to}));
+  }
+  if (kind.is_sum())
+    return fmt::format("a client adds {} at {}", workload::value_of(kind, scenario_, event.version),
+                       named(scenario_, {event.to}));
+  return fmt::format("{} gets version {} from a client", named(scenario_, {event.to}), event.version);
+}
+
+/// "gossip" with versions 1, 2
+std::string Wording::what_is_sent(const Passage& passage) const {
+  constexpr std::size_t kMostNamed = 4;
+  const Event& event = *passage.first;
+  if (event.is_packet) return "a packet";
+  std::string versions;
+  if (passage.has_same_versions && event.version != 0 && event.more.size() < kMostNamed)
+    versions = event.more.empty()
+                   ? fmt::format("version {}", event.version)
+                   : fmt::format("versions {}, {}", event.version, fmt::join(event.more, ", "));
+  else if (tells(event))
+    versions = fmt::format("version {}", version_);
+  else if (event.version != 0)
+    versions = version_ == 0 ? "versions" : "other versions";
+  if (!passage.has_one_type || event.type.empty()) return versions.empty() ? "a message" : versions;
+  return quote(event.type) + (versions.empty() ? "" : " with " + versions);
+}
+
+}  // namespace hearsay::triage

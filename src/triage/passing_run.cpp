@@ -1,0 +1,155 @@
+#include "triage/passing_run.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <string_view>
+
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "checks/same_failure.hpp"
+#include "checks/signature.hpp"
+#include "harness/purpose.hpp"
+#include "triage/shrink.hpp"
+
+namespace hearsay::triage {
+namespace {
+
+/// Whether the second run has each write of the first at the same time. It may go on after the first has
+/// ended.
+bool has_same_writes(const Schedule& first, const Schedule& second) {
+  return std::ranges::mismatch(first.writes, second.writes, {}, &Schedule::Write::at, &Schedule::Write::at)
+             .in1 == first.writes.end();
+}
+
+class MilderRuns {
+ public:
+  /// All arguments must outlive this object.
+  MilderRuns(runner::Runner& runner, const scenario::Scenario& failing, const metrics::Outcome& outcome,
+             const verdict::Failure& failure, std::uint64_t work)
+      : runner_(runner), failing_(failing), outcome_(outcome), failure_(failure), work_left_(work) {
+    for (const testgen::Step& step : test_.steps)
+      if (step.effect != scenario::Effect::settles) faults_.push_back(step.name);
+    // A run of servers would otherwise end sooner without its last step, and could miss a failure.
+    if (failing.programs.server) test_.length = std::max(test_.length.value_or(0), test_.steps_end());
+  }
+
+  std::optional<PassingRun> with_shorter_step(const std::vector<testgen::Threshold>& thresholds) {
+    for (const testgen::Threshold& each : thresholds) {
+      testgen::TestCase shorter = test_;
+      const auto step = std::ranges::find(shorter.steps, each.step, &testgen::Step::name);
+      if (each.of != testgen::Threshold::Of::length || !each.passes || step == shorter.steps.end() ||
+          step->length() <= each.passes || work_left_ == 0)
+        continue;
+      step->set_length(*each.passes);
+      if (std::optional<PassingRun> passing =
+              run(shorter, fmt::format("in which the step {} lasts only {}", quote(each.step),
+                                       format_duration(*each.passes))))
+        return passing;
+    }
+    return {};
+  }
+
+  /// Begins with the last step. A step that had nothing to hit cannot matter.
+  std::optional<PassingRun> without_one_step() {
+    for (auto name = faults_.rbegin(); name != faults_.rend() && work_left_ > 0; ++name) {
+      const auto evidence = std::ranges::find(outcome_.faults, *name, &metrics::Evidence::name);
+      if (evidence != outcome_.faults.end() && evidence->eligible == 0) continue;
+      if (std::optional<PassingRun> passing = without({*name})) return passing;
+    }
+    return {};
+  }
+
+  std::optional<PassingRun> without_several_steps() {
+    Names lacking(faults_.begin(), faults_.end());
+    std::optional<PassingRun> best = without(lacking);
+    for (std::size_t i = 0; best && i < faults_.size() && work_left_ > 0; ++i) {
+      lacking.erase(faults_[i]);
+      if (std::optional<PassingRun> passing = without(lacking))
+        best = std::move(passing);
+      else
+        lacking.insert(faults_[i]);
+    }
+    return best;
+  }
+
+ private:
+  using Names = std::set<std::string>;
+
+  /// Each way may make so many runs. Dear runs get fewer.
+
+  /// The ends of rounds stay, since the writes wait for them. No set of steps is tried twice.
+  std::optional<PassingRun> without(const Names& lacking) {
+    if (lacking.empty() || !tried_.insert(lacking).second) return {};
+    testgen::TestCase fewer = test_;
+    std::erase_if(fewer.steps, [&](const testgen::Step& step) { return lacking.contains(step.name); });
+    std::vector<std::string_view> names(faults_.begin(), faults_.end());
+    std::erase_if(names, [&](std::string_view name) { return !lacking.contains(std::string(name)); });
+    return run(fewer,
+               names.size() == faults_.size()
+                   ? "without any fault"
+                   : fmt::format("without the step{} {}", names.size() > 1 ? "s" : "", listed(names, "and")));
+  }
+
+  std::optional<PassingRun> run(const testgen::TestCase& test, const std::string& change) {
+    std::optional<scenario::Scenario> scenario = variant_of(failing_, test);
+    if (!scenario || runner_.interrupted()) return {};
+    const Schedule& schedule = outcome_.programs.value().journal->schedule;
+    scenario = harness::prepare(*std::move(scenario), {.purpose = scenario::Purpose::nearest_pass,
+                                                       .has_short_hangs = failure_.is_hang()});
+    scenario->programs.keeps_journal = true;
+    scenario->programs.follows = schedule;
+    runner::Watch watch;
+    const runner::Runs runs = runner_.run({*scenario}, watch);
+    const metrics::Outcome* const outcome = runner::outcome_unless_refused(runs);
+    constexpr std::uint64_t kLeastOfRun = 2'000;
+    work_left_ -=
+        std::min(work_left_, std::max(kLeastOfRun, outcome == nullptr ? 0 : outcome->programs.value().work));
+    if (outcome == nullptr || outcome->interrupted || !passes(*scenario, *outcome) ||
+        !has_same_writes(schedule, outcome->programs.value().journal->schedule))
+      return {};
+    return PassingRun{change, outcome->programs->journal, outcome->duration};
+  }
+
+  /// A known failure counts, too. The report may be about a warning, which the run must then lack.
+  bool passes(const scenario::Scenario& scenario, const metrics::Outcome& outcome) const {
+    const metrics::Programs& found = outcome.programs.value();
+    const std::string signature = failure_.signature();
+    const auto is_same = [&](const metrics::Finding& each) {
+      return signature.starts_with(checks::stem_of(each)) || checks::has_signature(each, signature);
+    };
+    const auto fails = [&](const verdict::Failure& each) {
+      return !each.warns() || each.signature() == signature;
+    };
+    return !found.cut_short && found.unjudged_steps == 0 &&
+           !found.unjudged.contains(failure_.finding.figure) &&
+           std::ranges::none_of(found.findings, is_same) &&
+           std::ranges::none_of(verdict::failures_of(scenario, outcome), fails);
+  }
+
+  runner::Runner& runner_;
+  const scenario::Scenario& failing_;
+  const metrics::Outcome& outcome_;
+  const verdict::Failure& failure_;
+  std::uint64_t work_left_;
+  testgen::TestCase test_ = testgen::TestCase::of(failing_);
+  std::vector<std::string> faults_;  // These are the names of the steps that may be left out.
+  std::set<Names> tried_;
+};
+
+}  // namespace
+
+std::optional<PassingRun> nearest_passing(runner::Runner& runner, const scenario::Scenario& failing,
+                                          const metrics::Outcome& outcome, const verdict::Failure& failure,
+                                          const std::vector<testgen::Threshold>& thresholds,
+                                          std::uint64_t work) {
+  if (failure.finding.needs_a_fault == false) return {};
+  MilderRuns runs(runner, failing, outcome, failure, work);
+  std::optional<PassingRun> passing = runs.with_shorter_step(thresholds);
+  if (!passing) passing = runs.without_one_step();
+  return passing ? passing : runs.without_several_steps();
+}
+
+}  // namespace hearsay::triage

@@ -1,0 +1,320 @@
+#include "triage/remedies.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <iterator>
+#include <string_view>
+#include <tuple>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "checks/flaws.hpp"
+#include "gossip/protocol/protocols.hpp"
+#include "runner/load.hpp"
+#include "runner/progress.hpp"
+#include "scenario/written.hpp"
+#include "workload/kinds.hpp"
+
+namespace hearsay::triage {
+namespace {
+
+using metrics::Outcome;
+using metrics::VersionRecord;
+using page::Remedy;
+using runner::Runner;
+using scenario::Scenario;
+
+constexpr int kManyRounds = 10;  // a deadline of fewer rounds may be too short
+
+struct Changed {
+  std::string with;
+  Scenario scenario;
+  bool only_if_it_saves = false;  // else it is not worth a line
+};
+
+/// Whether nodes go on until all have every version.
+bool goes_on(const Scenario& scenario) {
+  const auto protocol = std::ranges::find(protocol::protocols(), scenario.gossip.protocol,
+                                          [](const protocol::Kind& kind) { return kind.declaration.name; });
+  return scenario.programs.command.empty() && (protocol->delivers || scenario.gossip.has("exchange"));
+}
+
+bool any_lost(const Outcome& outcome, bool (*how)(const VersionRecord&)) {
+  return std::ranges::any_of(outcome.versions, [how](const VersionRecord& version) {
+    return version.end == metrics::End::lost && how(version);
+  });
+}
+
+/// The scenario without the faults of these names.
+Changed without(const std::vector<std::string_view>& names, const Scenario& scenario) {
+  Changed changed = {"without " + listed(names, "and"), scenario};
+  std::erase_if(changed.scenario.faults,
+                [&](const scenario::Fault& fault) { return std::ranges::count(names, fault.name) != 0; });
+  return changed;
+}
+
+std::vector<Changed> without_each_fault(const Scenario& scenario) {
+  std::vector<Changed> all;
+  all.reserve(scenario.faults.size());
+  for (const scenario::Fault& fault : scenario.faults) all.push_back(without({fault.name}, scenario));
+  return all;
+}
+
+void more_of(const char* parameter, const Scenario& scenario, std::vector<Changed>& all) {
+  if (auto more = with_one_more(parameter, scenario))
+    all.push_back({fmt::format("{} {}", parameter, more->gossip.get<std::uint64_t>(parameter)), *more});
+}
+
+/// In `swim`, a greater fanout only uses up the sends of a version sooner. More sends help against loss.
+void more_sends(const Scenario& scenario, std::vector<Changed>& all) {
+  if (!scenario.gossip.has("retransmit")) return;
+  const std::uint64_t twice = 2 * scenario.gossip.get<std::uint64_t>("retransmit");
+  all.push_back({fmt::format("retransmit {}", twice), scenario});
+  all.back().scenario.gossip.parameters["retransmit"] = twice;
+}
+
+void half_of(const char* parameter, const Scenario& scenario, std::vector<Changed>& all) {
+  const Duration half = scenario.gossip.has(parameter) ? scenario.gossip.get<Duration>(parameter) / 2 : 0;
+  if (half == 0) return;
+  all.push_back({fmt::format("{} {}", parameter, format_duration(half)), scenario});
+  all.back().scenario.gossip.parameters[parameter] = half;
+}
+
+/// Programs have no protocol parameters that we know. But a broadcast program may use the topology that it is
+/// told.
+void more_neighbours(const Scenario& scenario, std::vector<Changed>& all) {
+  if (!workload::kind_named(scenario.programs.workload).words.topology ||
+      scenario.programs.topology == "total")
+    return;
+  all.push_back({"nodes.topology = \"total\"", scenario});
+  all.back().scenario.programs.topology = "total";
+}
+
+/// Replaces `push` by a protocol that goes on until all nodes have every version.
+void surer_protocol(const Scenario& scenario, std::vector<Changed>& all) {
+  if (scenario.gossip.protocol != "push") return;
+  scenario::Table written = *scenario.written;
+  if (scenario::Member* gossip = written.find("gossip"))
+    std::get<scenario::Table>(gossip->node.value).erase("first");  // only `push` has it
+  Scenario changed =
+      runner::load_text(scenario::to_toml(written), scenario.file, {"gossip.protocol=push-pull"});
+  scenario::set_seed(changed, scenario.seed);
+  changed.expectations.clear();
+  all.push_back({std::string(kPushPull), std::move(changed)});
+}
+
+std::vector<Changed> other_changes(const Scenario& scenario, const Outcome& before) {
+  std::vector<Changed> all;
+  if (scenario.programs.command.empty()) {
+    more_of("fanout", scenario, all);
+    more_of("rounds", scenario, all);
+    more_sends(scenario, all);
+    half_of("exchange", scenario, all);
+    surer_protocol(scenario, all);
+  } else {
+    more_neighbours(scenario, all);
+  }
+  if (scenario.gossip.has("interval") &&
+      scenario.publish.deadline < kManyRounds * scenario.gossip.get<Duration>("interval"))
+    half_of("interval", scenario, all);
+  if (!scenario.publish.retry && any_lost(before, [](const auto& lost) { return lost.never_entered(); })) {
+    all.push_back({"publish.retry = true", scenario});
+    all.back().scenario.publish.retry = true;
+  }
+  const bool came_late = any_lost(before, [](const auto& lost) { return lost.holding == lost.required; });
+  const bool may_come =
+      goes_on(scenario) && any_lost(before, [](const auto& lost) { return lost.learnings > 0; });
+  if (came_late || may_come) {
+    const Duration deadline = 2 * scenario.publish.deadline;
+    all.push_back({"publish.deadline = " + format_duration(deadline), scenario, !came_late});
+    all.back().scenario.publish.deadline = deadline;
+  }
+  return all;
+}
+
+Remedy remedy_of(const Changed& changed, const Outcome& before, const Outcome& after) {
+  const std::vector<Version> lost = lost_in(before);
+  const std::vector<Version> still = lost_in(after);
+  Remedy remedy = {.with = changed.with};
+  std::ranges::set_difference(lost, still, std::back_inserter(remedy.saves));
+  std::ranges::set_difference(still, lost, std::back_inserter(remedy.loses));
+  remedy.messages = static_cast<double>(after.messages.sent) /
+                    static_cast<double>(std::max<std::uint64_t>(before.messages.sent, 1));
+  return remedy;
+}
+
+/// The scenario as `run_again` runs it.
+Scenario repeatable(Scenario scenario) {
+  if (scenario.programs.command.empty()) scenario.world = "sim";
+  return scenario;
+}
+
+/// Nothing if the scenario does not fit in memory, or if the user interrupts.
+std::optional<Outcome> run_if_possible(Runner& runner, const Scenario& scenario) {
+  runner::Watch watch;
+  runner::Runs run = runner.run({repeatable(scenario)}, watch);
+  return runner::outcome_unless_refused(run) == nullptr ? std::nullopt : std::move(run.outcome);
+}
+
+/// Runs each changed scenario that fits in memory.
+std::vector<Remedy> try_each(Runner& runner, const std::vector<Changed>& changed, const Outcome& before,
+                             runner::ProgressLine& line) {
+  std::vector<Scenario> scenarios;
+  scenarios.reserve(changed.size());
+  for (const Changed& each : changed) scenarios.push_back(repeatable(each.scenario));
+  const auto tell_progress = [&](std::size_t i) {
+    if (i >= changed.size()) return;
+    line.say("trying " + changed[i].with, static_cast<double>(i) / static_cast<double>(changed.size()));
+  };
+  std::vector<std::pair<const Changed*, Remedy>> found;
+  const auto take = [&](std::size_t i, const runner::Runs& run) {
+    tell_progress(i + 1);
+    const Outcome* const after = runner::outcome_unless_refused(run);
+    // If more nodes crash, fewer must get each version. That is no remedy.
+    if (after == nullptr || (after->programs && after->programs->count_of(checks::kCrashes) >
+                                                    before.programs->count_of(checks::kCrashes)))
+      return true;
+    Remedy remedy = remedy_of(changed[i], before, *after);
+    if (!changed[i].only_if_it_saves || !remedy.saves.empty())
+      found.emplace_back(&changed[i], std::move(remedy));
+    return true;
+  };
+  tell_progress(0);
+  runner::Watch watch;
+  runner.run_each(scenarios, take, watch);
+  std::vector<Remedy> all;
+  for (auto& [change, remedy] : found) {
+    remedy.usual = usual_rate(runner, change->scenario);
+    all.push_back(std::move(remedy));
+  }
+  return all;
+}
+
+/// Several faults may each lose the same version. Then the removal of one fault does not save it. Finds
+/// faults whose joint removal saves such versions, and of which none can stay. `alone`: what each removal
+/// saves.
+std::vector<Changed> without_several_faults(Runner& runner, const Scenario& scenario, const Outcome& before,
+                                            const std::vector<Remedy>& alone) {
+  std::vector<Version> unsaved = lost_in(before);
+  for (const Remedy& remedy : alone)
+    std::erase_if(unsaved,
+                  [&](Version version) { return std::ranges::binary_search(remedy.saves, version); });
+  if (scenario.faults.size() < 2 || unsaved.empty()) return {};
+  const auto saved_without = [&](const std::vector<std::string_view>& names) -> std::ptrdiff_t {
+    const std::optional<Outcome> after = run_if_possible(runner, without(names, scenario).scenario);
+    if (!after) return 0;
+    const std::vector<Version> still = lost_in(*after);
+    return std::ranges::count_if(
+        unsaved, [&](Version version) { return !std::ranges::binary_search(still, version); });
+  };
+  std::vector<std::string_view> names;
+  names.reserve(scenario.faults.size());
+  for (const scenario::Fault& fault : scenario.faults) names.emplace_back(fault.name);
+  const std::ptrdiff_t most = saved_without(names);
+  if (most == 0) return {};
+  for (const scenario::Fault& fault : scenario.faults) {
+    std::vector<std::string_view> fewer = names;
+    std::erase(fewer, fault.name);
+    if (fewer.size() > 1 && saved_without(fewer) >= most) names = std::move(fewer);
+  }
+  return {without(names, scenario)};
+}
+
+/// Finds the least value of the parameter with which no version is lost. Nothing if one more is enough, or if
+/// even some more are not.
+std::optional<Remedy> enough_of(Runner& runner, const char* parameter, const Scenario& scenario,
+                                const Outcome& before) {
+  constexpr int kMostSteps = 8;
+  constexpr std::uint64_t kMostMessages = 10'000'000;
+  if (!scenario.programs.command.empty() || before.messages.sent > kMostMessages) return {};
+  std::optional<Scenario> more = scenario;
+  for (int step = 1; step <= kMostSteps; ++step) {
+    more = with_one_more(parameter, *more);
+    const std::optional<Outcome> after = more ? run_if_possible(runner, *more) : std::nullopt;
+    if (!after) return {};
+    if (!lost_in(*after).empty()) continue;
+    if (step == 1) return {};
+    const std::string with = fmt::format("{} {}", parameter, more->gossip.get<std::uint64_t>(parameter));
+    Remedy remedy = remedy_of({with, *more}, before, *after);
+    remedy.usual = usual_rate(runner, *more);
+    return remedy;
+  }
+  return {};
+}
+
+}  // namespace
+
+/// By default, the initiator has the same fanout as the other nodes. Then its fanout increases too.
+std::optional<Scenario> with_one_more(const char* parameter, const Scenario& scenario) {
+  if (!scenario.gossip.has(parameter)) return {};
+  const std::uint64_t more = scenario.gossip.get<std::uint64_t>(parameter) + 1;
+  Scenario changed = scenario;
+  changed.gossip.parameters[parameter] = more;
+  if (std::string_view(parameter) != "fanout") return changed;
+  if (more > scenario.cluster.nodes) return {};
+  const scenario::Member* publish = scenario.written ? scenario.written->find("publish") : nullptr;
+  const auto* written = publish != nullptr ? publish->node.as<scenario::Table>() : nullptr;
+  const bool is_own = written != nullptr && written->find("fanout") != nullptr;
+  if (!is_own && scenario.publish.fanout + 1 == more)
+    changed.publish.fanout = static_cast<std::uint32_t>(more);
+  return changed;
+}
+
+std::vector<Version> lost_in(const Outcome& outcome) {
+  std::vector<Version> lost;
+  for (const VersionRecord& version : outcome.versions)
+    if (version.end == metrics::End::lost) lost.push_back(version.version);
+  return lost;
+}
+
+Outcome run_again(Runner& runner, const Scenario& scenario, metrics::EventSink* events) {
+  return runner::run_once(runner, repeatable(scenario), events);
+}
+
+std::optional<double> usual_rate(Runner& runner, Scenario scenario) {
+  constexpr int kMostSeeds = 100;
+  constexpr std::uint64_t kMostMessages = 1'000'000;
+  if (!scenario.programs.command.empty()) return {};
+  std::uint64_t committed = 0;
+  std::uint64_t published = 0;
+  std::uint64_t messages = 0;
+  for (int run = 0; run < kMostSeeds && messages < kMostMessages && !runner.interrupted(); ++run) {
+    ++scenario.seed;
+    const Outcome outcome = run_again(runner, scenario);
+    messages += outcome.messages.sent;
+    published += outcome.versions.size();
+    committed += outcome.versions.size() - lost_in(outcome).size();
+  }
+  return static_cast<double>(committed) / static_cast<double>(std::max<std::uint64_t>(published, 1));
+}
+
+std::vector<Remedy> remedies(Runner& runner, const Scenario& scenario, const Outcome& before,
+                             runner::Listener& listener) {
+  Scenario bare = scenario;
+  bare.expectations.clear();   // one may name a fault that is left out
+  bare.programs.logs.clear();  // they belong to the run as it is
+  runner::ProgressLine line(listener);
+  std::vector<Remedy> all = try_each(runner, without_each_fault(bare), before, line);
+  line.say("trying without several faults");
+  std::vector<Changed> changed = without_several_faults(runner, bare, before, all);
+  std::ranges::move(other_changes(bare, before), std::back_inserter(changed));
+  if (runner.interrupted()) return {};
+  std::ranges::move(try_each(runner, changed, before, line), std::back_inserter(all));
+  if (runner.interrupted()) return {};
+  for (const char* parameter : {"fanout", "rounds"}) {
+    line.say(fmt::format("raising {} until nothing is lost", parameter));
+    if (const auto enough = enough_of(runner, parameter, bare, before)) all.push_back(*enough);
+  }
+  std::ranges::stable_sort(all, {}, [](const Remedy& remedy) {
+    const auto gain =
+        static_cast<std::int64_t>(remedy.saves.size()) - static_cast<std::int64_t>(remedy.loses.size());
+    const double usual = std::round(100 * remedy.usual.value_or(0));  // what saves most with other seeds
+    return std::tuple(-usual, -gain, remedy.messages);
+  });
+  return all;
+}
+
+}  // namespace hearsay::triage

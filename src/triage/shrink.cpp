@@ -1,0 +1,321 @@
+#include "triage/shrink.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "base/shown.hpp"
+#include "checks/same_failure.hpp"
+#include "checks/signature.hpp"
+#include "harness/purpose.hpp"
+#include "runner/load.hpp"
+#include "runner/progress.hpp"
+#include "scenario/secrets.hpp"
+#include "triage/story.hpp"
+#include "triage/target.hpp"
+
+namespace hearsay::triage {
+namespace {
+
+/// Runs the test cases of the minimizer, several at the same time.
+class Runs final : public testgen::Oracle, private runner::Watch {
+ public:
+  /// All arguments but `target` must outlive it.
+  Runs(runner::Runner& runner, runner::Listener& listener, const scenario::Scenario& original,
+       verdict::Failure target, const ShrinkPlan& plan)
+      : runner_(runner), original_(original), target_(std::move(target)), plan_(plan), progress_(listener) {}
+
+  /// Gives the candidates a short ending, unless the failure of this test case comes only after one.
+  void shorten_endings(const testgen::TestCase& test, bool may_come_late) {
+    request_.ending = harness::RunEnding::brief;
+    if (may_come_late && run({test}).front() != Result::fails) request_.ending = harness::RunEnding::full;
+  }
+
+  /// Takes back each pass of a threshold that a run with a full ending does not confirm.
+  void confirm(std::vector<testgen::Threshold>& thresholds) {
+    if (std::exchange(request_.ending, harness::RunEnding::full) == harness::RunEnding::full) return;
+    std::vector<scenario::Scenario> scenarios;
+    std::vector<std::pair<testgen::Threshold*, std::int64_t>> passes;
+    for (testgen::Threshold& each : thresholds)
+      if (each.passes) {
+        scenarios.push_back(harness::prepare(variant_of(original_, each.passing.value()).value(), request_));
+        passes.emplace_back(&each, *std::exchange(each.passes, {}));
+      }
+    const auto take = [&](std::size_t i, const runner::Runs& run) {
+      ++count_;
+      if (run.outcome && run.outcome->programs) spend(run.outcome->programs->work);
+      if (const metrics::Outcome* const outcome = runner::outcome_unless_refused(run);
+          outcome != nullptr && passes_in(scenarios[i], *outcome))
+        passes[i].first->passes = passes[i].second;
+      return !is_spent();
+    };
+    runner_.run_each(scenarios, take, *this);
+  }
+
+  void spend(std::uint64_t work) {
+    work_ += work;
+    if (plan_.notes != nullptr) plan_.notes->work += work;
+  }
+
+  std::optional<std::uint64_t> work_left() const {
+    return plan_.most ? std::optional(*plan_.most - std::min(*plan_.most, work_)) : std::nullopt;
+  }
+
+  std::uint32_t count() const { return count_; }
+  bool is_spent() const override {
+    return runner_.interrupted() || (plan_.most && work_ >= *plan_.most && count_ > plan_.least_runs);
+  }
+  Version version() const override { return target_.finding.version; }
+
+  void advanced(double share) override {
+    if (plan_.advanced)
+      plan_.advanced(plan_.most
+                         ? std::max(share, static_cast<double>(work_) / static_cast<double>(*plan_.most + 1))
+                         : share);
+  }
+
+  /// Returns how to play the result. That run confirms a hang of a server on one node, and ends there.
+  harness::RunRequest request_for_result() const {
+    if (!target_.is_hang() || !original_.programs.server) return {scenario::Purpose::smallest};
+    return {.purpose = scenario::Purpose::smallest_hang,
+            .wanted = request_.wanted,
+            .hung_node = target_.finding.node,
+            .has_short_hangs = !plan_.lessons.computes_long};
+  }
+
+  /// Returns the failure in the run of the result. That run tests the blame, which may change the kind.
+  std::optional<verdict::Failure> same_in_result(const scenario::Scenario& scenario,
+                                                 const metrics::Outcome& outcome) const {
+    if (std::optional<verdict::Failure> same = same_in(scenario, outcome)) return same;
+    for (const verdict::Failure& each : verdict::bugs_of(scenario, outcome))
+      if (each.may_mend() && each.finding.has_new_kind &&
+          checks::is_same_symptom(each.finding, target_.finding) && each.finding.mark == target_.finding.mark)
+        return each;
+    return {};
+  }
+
+  /// Notes the new failures of a run besides the one with this signature. If a run has ended early, time
+  /// might still have mended some.
+  void note_others(const testgen::TestCase& test, const std::vector<verdict::Failure>& bugs,
+                   const std::string& own, bool has_ended_early) const {
+    if (plan_.notes == nullptr) return;
+    std::vector<OtherFailure>& others = plan_.notes->others;
+    for (const verdict::Failure& bug : bugs)
+      if (const std::string signature = bug.signature();
+          bug.is_new() && signature != own && !(has_ended_early && bug.may_mend()) &&
+          std::ranges::count(others, signature, &OtherFailure::signature) == 0)
+        others.push_back({signature, test});
+  }
+
+  /// The failure of a run, if it is the same bug.
+  std::optional<verdict::Failure> same_in(const scenario::Scenario& scenario,
+                                          const metrics::Outcome& outcome) const {
+    for (const verdict::Failure& each : verdict::bugs_of(scenario, outcome))
+      if (each.signature() == request_.wanted ||
+          (each.is_loss && target_.is_loss && target_.figure == nullptr))
+        return each;
+
+    return {};
+  }
+
+  std::vector<Result> run(const std::vector<testgen::TestCase>& tests) override {
+    constexpr std::uint64_t kWorkOfStart = 300;  // of a node
+    constexpr std::uint64_t kWorkOfHang = 15'000;
+    std::vector<scenario::Scenario> scenarios;
+    std::vector<std::size_t> places;
+    for (std::size_t i = 0; i < tests.size() && !is_spent(); ++i)
+      if (std::optional<scenario::Scenario> valid = variant_of(original_, tests[i])) {
+        scenarios.push_back(harness::prepare(*std::move(valid), request_));
+        places.push_back(i);
+      }
+    std::vector<Result> results(tests.size(), Result::unknown);
+    const auto take = [&](std::size_t i, const runner::Runs& run) {
+      progress_.say(fmt::format("shrinking, run {}: {}, {} and {}", ++count_,
+                                shown_count(scenarios[i].cluster.nodes, "node"),
+                                shown_count(scenarios[i].publish.versions, "version"),
+                                shown_count(scenarios[i].faults.size(), "step")));
+      const metrics::Outcome* const outcome = runner::outcome_unless_refused(run);  // it may need real time
+      std::uint64_t work = kWorkOfStart * scenarios[i].cluster.nodes;
+      if (outcome != nullptr) results[places[i]] = judge(scenarios[i], *outcome);
+      if (outcome != nullptr && outcome->programs) {
+        const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenarios[i], *outcome);
+        note_others(tests[places[i]], bugs, request_.wanted, results[places[i]] == Result::fails);
+        for (const verdict::Failure& bug : bugs)
+          if (plan_.notes != nullptr && results[places[i]] != Result::fails)
+            plan_.notes->without_target.insert(bug.signature());
+        work += outcome->programs->work +
+                (std::ranges::any_of(bugs, &verdict::Failure::is_hang) ? kWorkOfHang : 0);
+      }
+      spend(work);
+      advanced(0);
+      return results[places[i]] != Result::fails && !is_spent();
+    };
+    runner_.run_each(scenarios, take, *this);
+    return results;
+  }
+
+ private:
+  std::optional<Duration> recall(const metrics::Lesson& lesson) override {
+    if (lesson.of != metrics::Lesson::Of::failure) return {};
+    if (lesson.signature == request_.wanted) return plan_.lessons.to_show;
+    return plan_.lessons.seen.contains(lesson.signature) ? std::optional(kToShowAgain) : std::nullopt;
+  }
+
+  /// Whether versions are lost in another way than before. All losses share one signature, but not one
+  /// advice.
+  bool has_another_cause(const verdict::Failure& same) const {
+    return same.is_loss && target_.is_loss && target_.figure != nullptr &&
+           same.finding.flaw.kind != target_.finding.flaw.kind;
+  }
+
+  Result judge(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
+    if (const std::optional<verdict::Failure> same = same_in(scenario, outcome)) {
+      if (has_another_cause(*same)) return Result::unknown;
+      target_ = *same;
+      return Result::fails;
+    }
+    return passes_in(scenario, outcome) ? Result::passes : Result::unknown;
+  }
+
+  /// Whether a run has judged the expectation of the target, and shows neither that bug nor a new one.
+  bool passes_in(const scenario::Scenario& scenario, const metrics::Outcome& outcome) const {
+    const verdict::Judgement judgement = verdict::judge(scenario, outcome);
+    const std::vector<verdict::Failure> bugs =
+        verdict::bugs_among(verdict::failures_in(judgement, scenario, outcome), scenario, outcome);
+    const auto own =
+        std::ranges::find(judgement.expectations, target_.expectation.that, &verdict::Judged::that);
+    const bool is_judged = own != judgement.expectations.end() &&
+                           own->verdict != verdict::Verdict::inconclusive &&
+                           (!outcome.programs || outcome.programs->unjudged_steps == 0);
+    return is_judged && std::ranges::none_of(bugs, &verdict::Failure::is_new) && !same_in(scenario, outcome);
+  }
+
+  runner::Runner& runner_;
+  const scenario::Scenario& original_;
+  verdict::Failure target_;
+  const ShrinkPlan& plan_;
+  harness::RunRequest request_ = {.purpose = scenario::Purpose::candidate,
+                                  .wanted = target_.signature(),
+                                  .has_short_hangs = plan_.lessons.has_short_hangs ||
+                                                     (target_.is_hang() && !plan_.lessons.computes_long)};
+  runner::ProgressLine progress_;
+  std::uint32_t count_ = 1;  // with the one that showed the failure
+  std::uint64_t work_ = 0;
+};
+
+/// The failing test case without the steps that hit nothing, or that follow the failure, if it still fails
+/// so. Even an idle step can shift the timing of a run, so the second try drops only those at the end.
+testgen::TestCase without_idle_steps(const testgen::TestCase& test, const metrics::Outcome& outcome,
+                                     Runs& runs) {
+  const auto is_idle = [&](const testgen::Step& step) {
+    return std::ranges::find(outcome.faults, step.name, &metrics::Evidence::name)->eligible == 0;
+  };
+  const auto fails = [&](const testgen::TestCase& fewer) {
+    return fewer != test && runs.run({fewer}).front() == testgen::Oracle::Result::fails;
+  };
+  testgen::TestCase busy = test;
+  std::erase_if(busy.steps, is_idle);
+  if (fails(busy)) return busy;
+  testgen::TestCase shorter = test;
+  while (!shorter.steps.empty() && is_idle(shorter.steps.back())) shorter.steps.pop_back();
+  return shorter != busy && fails(shorter) ? shorter : test;
+}
+
+/// How long candidates must show the target, now that time has mended the result of the minimizer. kNever:
+/// for their whole quiet time.
+Duration longer_to_show(Duration before, const verdict::Failure& target, const metrics::Waits& waits) {
+  const auto mended = waits.mended_after.find(checks::stem_of(target.finding));
+  return mended == waits.mended_after.end() ? kNever : std::max(2 * before, to_show_again(mended->second));
+}
+
+}  // namespace
+
+std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
+                                             const testgen::TestCase& test) try {
+  scenario::Scenario loaded = runner::load_text(test.toml(), original.file, {});
+  loaded.programs.command = original.programs.command;
+  loaded.programs.logs.clear();  // they belong to the run that the user made
+  return loaded;
+} catch (const InputError&) {
+  return {};
+}
+
+std::optional<Smallest> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
+                               runner::Listener& listener, const ShrinkPlan& plan) {
+  testgen::TestCase test = testgen::TestCase::of(scenario);
+  const scenario::Scenario first =
+      harness::prepare(variant_of(scenario, test).value(), {scenario::Purpose::original});
+  const metrics::Outcome outcome = plan.failed != nullptr ? *plan.failed : runner::run_once(runner, first);
+  if (outcome.interrupted || (runner.interrupted() && !plan.undisturbed)) return {};
+  const std::optional<verdict::Failure> target = target_of(first, outcome, plan.signature);
+  if (!target || (!plan.signature.empty() && !scenario::is_masked_form(plan.signature, target->signature())))
+    return {};
+  if (target->finding.needs_a_fault == false) {
+    if (scenario.programs.server && !test.steps.empty())
+      test.length = std::max(test.length.value_or(0), test.steps_end());
+    test.steps.clear();
+  }
+  test.expectations = expectations_for(*target, first);
+  Runs runs(runner, listener, scenario, *target, plan);
+  if (scenario.programs.server) runs.shorten_endings(test, outcome.programs.value().waits.has_settled);
+  testgen::Minimal minimal =
+      testgen::minimize(without_idle_steps(test, outcome, runs), runs,
+                        {scenario::never_rests(first), plan.keeps_nodes, outcome.programs.has_value(),
+                         first.programs.groups_differ, first.programs});
+  const bool is_spent = runs.is_spent();
+  runs.confirm(minimal.thresholds);
+  Smallest found = {.thresholds = std::move(minimal.thresholds), .steps = std::move(minimal.steps)};
+  const bool is_interrupted = runner.interrupted();
+  std::shared_ptr<void> undisturbed = plan.undisturbed ? plan.undisturbed() : nullptr;
+
+  const auto be_patient = [&](testgen::TestCase patient) {
+    if (plan.patience) patient.quiet = plan.patience;
+    if (plan.patience) patient.budget.reset();
+    return patient;
+  };
+  minimal.test = be_patient(minimal.test);
+  const scenario::Scenario smallest =
+      harness::prepare(variant_of(scenario, minimal.test).value(), runs.request_for_result());
+  Story story;
+  runner::WithSink watch(&story);
+  const runner::Runs played =
+      runner.run({.scenario = smallest, .with_events = true, .wrap = plan.wrap}, watch);
+  if (runner.interrupted()) return {};
+  undisturbed.reset();
+  if (played.thrown) std::rethrow_exception(played.thrown);
+  if (const auto& programs = played.outcome.value().programs) runs.spend(programs->work);
+  const std::optional<verdict::Failure> failure = runs.same_in_result(smallest, played.outcome.value());
+  if (!failure && (plan.patience || scenario.programs.server) &&
+      (plan.most != 0U || plan.least_runs > 0)) {  // what is left is only slow
+    ShrinkPlan patient = plan;
+    patient.failed = &outcome;
+    const bool gives_up = plan.lessons.to_show == kNever;  // The result is then the run as it was.
+    patient.most = gives_up ? 0 : runs.work_left();
+    patient.least_runs = gives_up ? 0 : plan.least_runs - std::min(plan.least_runs, runs.count());
+    patient.signature = target->signature();
+    if (!gives_up)
+      patient.lessons.to_show =
+          longer_to_show(plan.lessons.to_show, *target, played.outcome->programs.value().waits);
+    return shrink(runner, variant_of(scenario, be_patient(testgen::TestCase::of(scenario))).value(), listener,
+                  patient);
+  }
+  if (!failure) return {};
+  found.toml = minimal.test.toml();
+  found.story = story.of(smallest, *failure);
+  found.runs = runs.count() + 1;
+  found.may_shrink = is_spent;
+  if (found.may_shrink)
+    found.story.push_back(fmt::format("{}. `hearsay shrink` may find a smaller run.",
+                                      is_interrupted ? "Shrinking was interrupted" : "The budget ran out"));
+  found.bugs = verdict::bugs_of(smallest, *played.outcome);
+  runs.note_others(minimal.test, found.bugs, failure->signature(), false);
+  found.test = std::move(minimal.test);
+  found.failure = *failure;
+  found.outcome = bare_copy_of(*played.outcome);
+  return found;
+}
+
+}  // namespace hearsay::triage

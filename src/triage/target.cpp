@@ -1,0 +1,86 @@
+#include "triage/target.hpp"
+
+#include "base/units.hpp"
+#include "checks/judge.hpp"
+#include "checks/kinds.hpp"
+#include "scenario/secrets.hpp"
+
+namespace hearsay::triage {
+namespace {
+
+using scenario::Expectation;
+
+/// Adds an expectation, or what stands for a rate in a single run.
+void add_as_facts(Expectation expectation, std::vector<Expectation>& all) {
+  const verdict::Condition condition = expectation.condition;
+
+  expectation.severity = scenario::Severity::fail;
+  if (!condition.is_rate()) return all.push_back(expectation);
+  const bool is_quantile = condition.quantile > 0;
+  if (is_quantile != condition.is_upper_bound()) return;
+  all.push_back(scenario::expectation_that("lost == 0"));
+  if (!is_quantile && !condition.within) return;
+  all.push_back(scenario::expectation_that(
+      (condition.comparison == verdict::Comparison::below ? "commit_latency.max < "
+                                                          : "commit_latency.max <= ") +
+      format_duration(condition.within.value_or(static_cast<Duration>(condition.bound)))));
+  all.back().during = expectation.during;
+}
+
+}  // namespace
+
+std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
+                                          const std::string& signature) {
+  const verdict::Judgement judgement = verdict::judge(scenario, outcome);
+  const std::vector<verdict::Failure> failures = verdict::failures_in(judgement, scenario, outcome);
+  const std::vector<verdict::Failure> bugs = verdict::bugs_among(failures, scenario, outcome);
+  for (const verdict::Failure& bug : bugs)
+    if (scenario::is_masked_form(signature, bug.signature())) return bug;
+  if (!bugs.empty() && bugs.front().is_mistake() && bugs.front().figure != nullptr) return bugs.front();
+  std::vector<Expectation> candidates;
+  for (const verdict::Failure& failure : failures) add_as_facts(failure.expectation, candidates);
+  if (outcome.programs)
+    for (const metrics::Finding& finding : checks::mistakes_in(*outcome.programs))
+      candidates.push_back(scenario::expectation_of_none(*checks::figure_named(finding.figure)));
+  else
+    candidates.push_back(scenario::expectation_that("lost == 0"));
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
+    if (scenario.expectations[i].condition.is_rate() &&
+        judgement.expectations[i].verdict != verdict::Verdict::pass)
+      add_as_facts(scenario.expectations[i], candidates);
+
+  scenario::Scenario single = scenario;
+  metrics::Outcome bare = outcome;
+  bare.facts.clear();  // they belong to the old expectations
+  for (const Expectation& candidate : candidates) {
+    single.expectations = {candidate};
+    if (const auto own = verdict::failures_of(single, bare); !own.empty()) return own.front();
+  }
+  return {};
+}
+
+std::shared_ptr<const metrics::Outcome> bare_copy_of(metrics::Outcome outcome) {
+  outcome.facts.clear();
+  if (outcome.programs) outcome.programs->journal.reset();
+  return std::make_shared<const metrics::Outcome>(std::move(outcome));
+}
+
+std::vector<Expectation> expectations_for(const verdict::Failure& target,
+                                          const scenario::Scenario& scenario) {
+  std::vector<Expectation> all;
+  const auto add = [&](const Expectation& each, const checks::Figure* figure) {
+    const bool is_default = figure != nullptr && figure->zero == checks::Figure::Zero::always &&
+                            each.that == figure->expectation() && each.severity == scenario::Severity::fail &&
+                            !(figure->is_optional && each.source == Expectation::Source::written);
+    if (!is_default) all.push_back(each);
+  };
+  add(target.expectation, target.figure);
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
+    if (const checks::Figure* const figure = scenario.expectations[i].condition.figure;
+        figure != nullptr && figure->zero == checks::Figure::Zero::always && figure != target.figure &&
+        !(figure->is_loss && target.is_loss))
+      add(scenario.expectations[i], figure);
+  return all;
+}
+
+}  // namespace hearsay::triage

@@ -1,0 +1,22 @@
+// What a verdict on containers does not cover.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "metrics/outcome.hpp"
+#include "scenario/scenario.hpp"
+
+namespace hearsay::verdict {
+
+/// Returns the sentences that stand beside the verdict.
+std::vector<std::string> caveats_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome);
+
+/// Returns those that also hold with other faults and writes.
+std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario);
+
+/// A known server does not pass unless its members or its data are checked. This says what to add, or is
+/// empty.
+std::string why_nothing_is_checked(const scenario::Scenario& scenario);
+
+}  // namespace hearsay::verdict

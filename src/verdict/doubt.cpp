@@ -1,0 +1,199 @@
+#include "verdict/doubt.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/shown.hpp"
+#include "base/units.hpp"
+#include "checks/kinds.hpp"
+
+namespace hearsay::verdict {
+namespace {
+
+using metrics::End;
+using metrics::Evidence;
+using metrics::Messages;
+using metrics::Outcome;
+using metrics::PhaseMessages;
+using metrics::VersionRecord;
+
+void commit(VersionRecord& version, Tick at) {
+  if (version.end != End::committed) version.coverage = 1;
+  version.end = End::committed;
+  version.committed = at;
+  version.holding = version.required;
+}
+
+void lose(VersionRecord& version) {
+  version.end = End::lost;
+  version.committed = kNever;
+  version.holding = std::min(version.holding, version.sure);
+  if (version.coverage && version.sure < version.required)
+    version.coverage = std::min(*version.coverage, static_cast<double>(version.sure) / version.required);
+  version.learnings = std::min<std::uint64_t>(version.learnings, version.sure);
+}
+
+/// An upper bound on the messages that foreign clients caused by helping to spread versions.
+std::uint64_t helped(const Outcome& outcome) {
+  if (outcome.meddled == 0) return 0;
+  std::uint64_t most = 0;
+  for (const VersionRecord& version : outcome.versions) most = std::max(most, version.sent);
+  return most * static_cast<std::uint64_t>(std::ranges::count_if(outcome.versions, &VersionRecord::in_doubt));
+}
+
+/// Subtracts `messages` from the messages of the versions, in order. It does not matter of which versions.
+void untell(std::vector<VersionRecord>& versions, std::uint64_t messages) {
+  for (VersionRecord& version : versions) {
+    const std::uint64_t fewer = std::min(messages, version.sent);
+    version.sent -= fewer;
+    messages -= fewer;
+  }
+}
+
+/// Applies `sent` to all counts of messages sent or arrived, and `hit` to all counts of messages that faults
+/// hit.
+template <typename Change>
+void change_counts(Outcome& outcome, Change sent, Change hit) {
+  for (const auto count : {&Messages::delivered, &Messages::failed, &Messages::in_flight})
+    sent(outcome.messages.*count);
+  for (const auto count :
+       {&Messages::dropped, &Messages::duplicated, &Messages::delayed, &Messages::rejected})
+    hit(outcome.messages.*count);
+  for (PhaseMessages& phase : outcome.phases) {
+    sent(phase.sent);
+    for (const auto count : {&PhaseMessages::dropped, &PhaseMessages::duplicated, &PhaseMessages::delayed})
+      hit(phase.*count);
+  }
+  for (Evidence& fault : outcome.faults) {
+    if (fault.on_nodes) continue;
+    sent(fault.eligible);
+    hit(fault.hit);
+  }
+}
+
+/// Sets the recovery time if foreign clients may have changed it. They may have helped, or published versions
+/// that never reached all nodes.
+void recover(Outcome& outcome, Duration after) {
+  if (outcome.recovery && !interference(outcome).empty()) outcome.recovery->longest = after;
+}
+
+/// Names the key that keeps reads so far apart.
+std::string how_to_read_finer(const scenario::Scenario& scenario, Duration precision) {
+  if (!scenario.clients.timed) return "set timed = true in [clients]";
+  const Duration finer = std::max<Duration>(precision / 10, 1);
+  if (scenario.programs.server && scenario.clients.precision.value_or(kMillisecond) <= finer)
+    return fmt::format(R"(set every = "{}" in "read")", format_duration(std::max(finer, kMillisecond)));
+  return fmt::format(R"(set precision = "{}" in [clients])",
+                     format_duration(std::min(finer, scenario.clients.precision.value_or(kNever) / 10)));
+}
+
+}  // namespace
+
+bool in_doubt(const Outcome& outcome) {
+  return outcome.lag || outcome.interrupted || (outcome.programs && outcome.programs->precision > 0);
+}
+
+/// If some versions may have spread further, assumes that all nodes served the same values.
+void converge(Outcome& outcome) {
+  if (!outcome.served) return;
+  metrics::Served& served = *outcome.served;
+  const bool is_sure =
+      !outcome.interrupted && std::ranges::none_of(outcome.versions, &VersionRecord::in_doubt);
+  for (Duration* const stale : {&served.staleness.p50, &served.staleness.p99, &served.staleness.max}) {
+    if (*stale != kNever)
+      *stale = std::max<Duration>(*stale - served.late, 0);
+    else if (!is_sure)
+      *stale = 0;
+  }
+  if (!is_sure) served.apart.clear();
+}
+
+/// If programs had no time to read all messages, assumes that they hold all versions.
+void take_in(Outcome& outcome) {
+  if (!outcome.programs || !outcome.programs->busy) return;
+  for (metrics::Tallies& run : outcome.programs->figures)
+    for (auto& [name, tally] : run)
+      if (const checks::Figure* figure = checks::figure_named(name); figure != nullptr && figure->is_loss)
+        tally.sum = 0;
+}
+
+Outcome at_best(const Outcome& outcome) {
+  Outcome best = outcome;
+  converge(best);
+  take_in(best);
+  if (best.recovery && best.recovery->longest != kNever)
+    best.recovery->longest = std::max<Duration>(best.recovery->longest - best.recovery->late, 0);
+  recover(best, 0);
+  for (VersionRecord& version : best.versions) {
+    if (version.unsure || version.end == End::open)
+      commit(version, version.published);
+    else if (version.earliest != kNever)
+      commit(version, version.earliest);
+  }
+  std::uint64_t others = helped(outcome);
+  for (const VersionRecord& version : outcome.foreign) others += version.sent;
+  const auto less = [](std::uint64_t by) {
+    return [by](std::uint64_t& count) { count -= std::min(count, by); };
+  };
+  change_counts(best, less(others + outcome.near_windows.sent), less(others + outcome.near_windows.hit));
+  const std::uint64_t copies = outcome.messages.duplicated - best.messages.duplicated;
+  less(others + copies)(best.messages.sent);
+  untell(best.versions, helped(outcome) + copies);
+  return best;
+}
+
+Outcome at_worst(const Outcome& outcome) {
+  Outcome worst = outcome;
+  recover(worst, kNever);
+  for (VersionRecord& version : worst.versions) {
+    if (version.latest == kNever || version.end == End::open)
+      lose(version);
+    else if (version.end == End::committed)
+      version.committed = std::max(version.committed, version.latest);
+  }
+  // If every fault hit something, a count of 0 means that no fault does such a thing.
+  const bool may_do_more = std::ranges::any_of(
+      outcome.faults, [](const Evidence& fault) { return fault.hit == 0 && !fault.off && !fault.on_nodes; });
+  const std::uint64_t more = helped(outcome) + outcome.near_windows.sent;
+  const auto add = [=](std::uint64_t& count) { count += count > 0 || may_do_more ? more : 0; };
+  change_counts(worst, add, add);
+  const std::uint64_t told = helped(outcome) + worst.messages.duplicated - outcome.messages.duplicated;
+  worst.messages.sent += told;
+  if (!worst.versions.empty()) worst.versions.front().sent += told;
+  return worst;
+}
+
+std::string interference(const Outcome& outcome) {
+  const std::uint64_t told = outcome.meddled + outcome.foreign.size();
+  if (told > 0 && outcome.meddled == 0 && outcome.messages.foreign == 0)
+    return fmt::format("nodes received {} that nobody had published", shown_count(told, "foreign version"));
+  return told == 0 ? "" : "external clients sent nodes " + shown_count(told, "version");
+}
+
+bool has_lagged(const Outcome& outcome) {
+  constexpr Duration kUsualLag = 10 * kMillisecond;
+  return outcome.lag && !outcome.clock && outcome.lag->max > kUsualLag &&
+         outcome.lag->max > metrics::latency(metrics::summarize(outcome), 0.5).value_or(0) / 10;
+}
+
+std::string why_unsure(const scenario::Scenario& scenario, const Outcome& outcome) {
+  if (const std::string what = interference(outcome); !what.empty())
+    return what + ", which may have changed the result; stop these clients";
+  if (outcome.interrupted) return "interrupted before the result was statistically significant";
+  if (outcome.programs && !outcome.programs->busy && outcome.programs->precision > 0)
+    return fmt::format("reads show latencies only to within {}; {}",
+                       format_duration(outcome.programs->precision),
+                       how_to_read_finer(scenario, outcome.programs->precision));
+  if (outcome.programs)
+    return "at the end nodes still had many messages to read: the program sends more than it, or this "
+           "machine, can handle";
+  if (outcome.clock)
+    return fmt::format(
+        "the machine can add up to {} to a live latency, which is enough to decide this; leave that margin, "
+        "or use --world sim",
+        format_duration(outcome.clock->slack));
+  return "the machine was too slow to tell; use --world sim, or longer intervals";
+}
+
+}  // namespace hearsay::verdict

@@ -1,0 +1,190 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/rounded.hpp"
+#include "base/shown.hpp"
+#include "base/units.hpp"
+#include "verdict/caveats.hpp"
+#include "verdict/demand.hpp"
+#include "verdict/during.hpp"
+#include "verdict/evidence.hpp"
+#include "verdict/judge_facts.hpp"
+#include "verdict/regression_test.hpp"
+#include "verdict/verdict.hpp"
+
+namespace hearsay::verdict {
+namespace {
+
+using metrics::Outcome;
+using metrics::Summary;
+using scenario::Expectation;
+using scenario::Scenario;
+
+void judge_rate(const Scenario& scenario, const Condition& condition, const Outcome& outcome,
+                double wrong_fail, Judged& judged) {
+  Demand demanded = demand(condition, outcome);
+  demanded.goal.is_measured = scenario.run.judges_measured;
+  judged.verdict = judge(demanded, wrong_fail);
+  if (condition.quantile > 0) {
+    const Summary summary = metrics::summarize(outcome);
+    if (const auto latency = metrics::latency(summary, condition.quantile)) {
+      judged.observed = milliseconds(*latency);
+      judged.why =
+          fmt::format("it is {}; ", rounded_beside(static_cast<Duration>(condition.bound), *latency));
+    } else if (demanded.rate.versions() > 0) {
+      judged.is_infinite = true;
+      judged.why = falls_on_late_write(summary, condition.quantile)
+                       ? "it is beyond the deadline; "
+                       : fmt::format("it is infinite, since too many {} were lost; ",
+                                     outcome.programs ? "writes" : "versions");
+    }
+  } else {
+    judged.observed = demanded.rate.value();
+    if (!demanded.goal.is_measured)
+      judged.interval = judged.verdict == Verdict::pass
+                            ? interval_of_pass(demanded.rate, demanded.goal.at_least)
+                            : demanded.rate.interval();
+  }
+  if (judged.verdict == Verdict::inconclusive)
+    judged.runs_to_decide = runs_to_decide(demanded, wrong_fail, outcome.runs);
+  judged.why += explain(demanded, wrong_fail, scenario, outcome, judged.verdict);
+}
+
+Judged judge_one(const Scenario& scenario, std::size_t index, const Outcome& outcome, std::size_t rates) {
+  const Expectation& expectation = scenario.expectations[index];
+  const Condition& condition = expectation.condition;
+  Judged judged{.that = expectation.that,
+                .observed = {},
+                .interval = {},
+                .why = {},
+                .during = expectation.during,
+                .severity = expectation.severity};
+  const double wrong_fail = kWrongFail / static_cast<double>(rates);
+  if (!condition.is_rate())
+    judge_fact(scenario, index, outcome, judged);
+  else if (expectation.during.empty())
+    judge_rate(scenario, condition, outcome, wrong_fail, judged);
+  else if (const Outcome part = part_during(expectation.during, scenario, outcome).outcome;
+           !part.versions.empty())
+    judge_rate(scenario, condition, part, wrong_fail, judged);
+  else
+    judged.why = nothing_during(judged.during);
+  return judged;
+}
+
+std::string interruption(const Summary& summary) {
+  if (summary.open == 0) return "interrupted before its end";
+  return fmt::format("interrupted: {} of {} published versions could not be checked", summary.open,
+                     summary.published);
+}
+
+Verdict worst(const Judgement& judgement) {
+  const bool sound = judgement.reasons.empty() && judgement.bugs.empty();
+  Verdict verdict = sound ? Verdict::pass : Verdict::inconclusive;
+  for (const Judged& judged : judgement.expectations)
+    if (judged.severity == scenario::Severity::fail) verdict = std::min(verdict, judged.verdict);
+  return verdict;
+}
+
+}  // namespace
+
+std::string_view to_string(Verdict verdict) { return word_for(verdict, "pass", "fail", "inconclusive"); }
+
+std::size_t count_rates(const Scenario& scenario) {
+  if (scenario.run.judges_measured) return 0;
+  return static_cast<std::size_t>(
+      std::ranges::count_if(scenario.expectations, &Condition::is_rate, &Expectation::condition));
+}
+
+bool rates_decided(const Scenario& scenario, const Outcome& outcome, std::size_t rates) {
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
+    if (scenario.expectations[i].condition.is_rate() &&
+        judge_one(scenario, i, outcome, rates).verdict == Verdict::inconclusive)
+      return false;
+  return true;
+}
+
+Judgement judge(const Scenario& scenario, const Outcome& outcome, std::size_t rates) {
+  Judgement judgement;
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
+    judgement.expectations.push_back(judge_one(scenario, i, outcome, rates));
+  if (outcome.interrupted)
+    judgement.reasons.push_back(interruption(metrics::summarize(outcome)));
+  else if (outcome.versions.empty() &&
+           (scenario.publish.versions > 0 || !outcome.programs || outcome.programs->cut_short))
+    judgement.reasons.push_back("nothing was checked: " + why_no_version(outcome));
+  else if (outcome.programs && outcome.programs->cut_short)
+    judgement.reasons.push_back("not everything was checked: " + why_no_version(outcome));
+  if (outcome.programs && !outcome.programs->filter_error.empty())
+    judgement.reasons.push_back("not everything was checked: " + outcome.programs->filter_error);
+  if (std::string why = why_nothing_is_checked(scenario); !why.empty())
+    judgement.reasons.push_back(std::move(why));
+  const bool has_whole_run =
+      scenario::is_regression_test(scenario) && accept_known_failures(scenario, outcome, judgement);
+  if (outcome.programs && outcome.programs->unjudged_steps > 0 && !has_whole_run)
+    judgement.reasons.push_back(
+        fmt::format("not everything was checked: the cluster could not go on, and {} came after that",
+                    shown_count(outcome.programs->unjudged_steps, "step")));
+  // A scenario that was never shrunk has faults that its bug does not need.
+  if (std::ranges::none_of(scenario.expectations, &Expectation::others_warn))
+    add_faults_without_hit(scenario, outcome, judgement);
+  else if (worst(judgement) == Verdict::pass && is_ended_by_crashes(scenario, outcome))
+    judgement.reasons.emplace_back("another crash has ended the run, so it may hide the bug of this test");
+  judgement.bugs = faults_off_their_chance(outcome);
+  judgement.verdict = worst(judgement);
+  return judgement;
+}
+
+std::uint64_t runs_for_verdict(const Scenario& scenario, const Outcome& outcome, std::size_t rates,
+                               std::uint64_t most) {
+  const Judgement judgement = judge(scenario, outcome, rates);
+  if (most <= outcome.runs || judgement.verdict != Verdict::inconclusive || !judgement.reasons.empty())
+    return 0;
+  // An estimate is a multiple of the runs so far.
+  const auto fits = [&](std::uint64_t runs) { return runs > 0 && runs < most + outcome.runs; };
+  bool may_pass = true;
+  std::uint64_t to_pass = 0;
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
+    const Expectation& each = scenario.expectations[i];
+    if (each.severity != scenario::Severity::fail ||
+        judgement.expectations[i].verdict != Verdict::inconclusive)
+      continue;
+    may_pass &= each.condition.is_rate();
+    if (!each.condition.is_rate()) continue;
+    const Outcome part = each.during.empty() ? outcome : part_during(each.during, scenario, outcome).outcome;
+    std::uint64_t runs = judgement.expectations[i].runs_to_decide;
+    const Demand seen = demand(each.condition, part);
+    if (fits(runs) && seen.goal.looks_high(seen.rate) != seen.goal.at_least) return std::min(runs, most);
+    // The runs so far may have been unlucky.
+    if (!fits(runs) && !part.versions.empty())
+      runs = runs_to_decide(demand(each.condition, with_all_committed(part)),
+                            kWrongFail / static_cast<double>(rates), outcome.runs);
+    may_pass &= fits(runs);
+    to_pass = std::max(to_pass, runs);
+  }
+  return may_pass && to_pass > 0 ? std::clamp<std::uint64_t>(to_pass, outcome.runs + 1, most) : 0;
+}
+
+/// A bound on the commits within a time also bounds all commits from below, but not from above.
+ShownInterval interval_of_commit_rate(const Scenario& scenario, const Outcome& outcome,
+                                      const Judgement& judgement) {
+  bool has_lower = false;
+  bool has_upper = false;
+  for (std::size_t i = 0; i < std::min(scenario.expectations.size(), judgement.expectations.size()); ++i) {
+    const Expectation& each = scenario.expectations[i];
+    if (!each.condition.is_rate() || !each.during.empty() || scenario.run.judges_measured ||
+        judgement.expectations[i].verdict != Verdict::pass)
+      continue;
+    const Goal goal = goal_of(each.condition);
+    has_lower |= goal.at_least;
+    has_upper |= !goal.at_least && goal.within == kNever - 1;
+  }
+  const CommitRate rate(outcome);
+  if (has_lower != has_upper) return {interval_of_pass(rate, has_lower), 1 - kWrongPass, true};
+  const double confidence = has_lower ? 1 - 2 * kWrongPass : kConfidence;
+  return {rate.interval(confidence), confidence};
+}
+
+}  // namespace hearsay::verdict

@@ -1,0 +1,60 @@
+#include "verdict/regression_test.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "checks/judge.hpp"
+#include "scenario/stretch.hpp"
+
+namespace hearsay::verdict {
+
+bool accept_known_failures(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
+                           Judgement& judgement) {
+  if (!outcome.programs) return false;
+  const checks::Rulings rulings = checks::judge(scenario, outcome);
+  if (rulings.has_new_failure()) return false;
+  std::vector<std::vector<metrics::Finding>> by_run(outcome.runs);
+  for (const metrics::Finding& finding : outcome.programs->findings)
+    by_run.at(finding.run).push_back(finding);
+  std::uint32_t fallen = 0;
+  std::uint32_t long_runs = 0;
+  std::uint32_t whole_long_runs = 0;
+  for (std::uint32_t run = 0; run < outcome.runs; ++run) {
+    const checks::Rulings own = checks::judge(scenario, by_run[run]);
+    fallen += own.fell_at != kNever ? 1 : 0;
+    if (!scenario::is_fully_stretched(scenario.run, outcome.seed + run)) continue;
+    ++long_runs;
+    whole_long_runs += own.fell_at == kNever ? 1 : 0;
+  }
+
+  for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
+    const scenario::Expectation& expectation = scenario.expectations[i];
+    Judged& judged = judgement.expectations[i];
+    const auto is_accepted = [&](const checks::Ruling& each) {
+      return each.figure == expectation.condition.figure && each.standing <= checks::Standing::follows;
+    };
+    if (judged.verdict == Verdict::fail &&
+        (std::ranges::any_of(rulings.all, is_accepted) || scenario.search.known.contains(expectation.that))) {
+      judged.severity = scenario::Severity::warn;
+      judged.why.insert(0, "accepted by [[known]]: ");
+    } else if (judged.verdict == Verdict::inconclusive && fallen > 0) {
+      judged.severity = scenario::Severity::warn;
+    } else if (expectation.condition.metric == Metric::signature && fallen > 0) {
+      judged.why += fmt::format("; a known failure has ended {} of the runs, and may hide it there", fallen);
+    }
+  }
+  if (fallen < outcome.runs && (long_runs == 0 || whole_long_runs > 0)) return true;
+  judgement.reasons.push_back(
+      fmt::format("a known failure has ended every run{}, so it may hide the bug of this test",
+                  fallen < outcome.runs ? " with long faults" : ""));
+  return false;
+}
+
+bool is_ended_by_crashes(scenario::Scenario scenario, const metrics::Outcome& outcome) {
+  for (scenario::Expectation& each : scenario.expectations) each.severity = scenario::Severity::fail;
+  return checks::judge(scenario, outcome).fell_at != kNever;
+}
+
+}  // namespace hearsay::verdict

@@ -1,0 +1,103 @@
+#include "verdict/unchecked.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "scenario/keys.hpp"
+
+namespace hearsay::verdict {
+namespace {
+
+constexpr NodeId kMostCheckedNodes = 30;
+constexpr double kMostCheckedLoss = 0.45;
+constexpr double kMostCheckedUdpLoss = 0.6;
+constexpr Duration kMostCheckedLatency = 100 * kMillisecond;
+constexpr std::uint64_t kMostCheckedSize = 400;
+
+/// The share of the messages of "udp" or "tcp" that get lost if all faults that drop are at their worst.
+double worst_loss(const scenario::Scenario& scenario, std::string_view protocol) {
+  double arrives = 1;
+  for (const scenario::Fault& fault : scenario.faults) {
+    if (!fault.drops_uniformly() || (fault.spares_a_protocol() && fault.protocol != protocol)) continue;
+    arrives *=
+        1 - (fault.ramp ? std::max(fault.ramp->from, fault.ramp->to) : fault.get<double>("probability"));
+  }
+  return 1 - arrives - 1e-9;  // rounding must not move a loss over its bound
+}
+
+/// Whether a partition has two sides, and cuts both directions.
+bool is_plain_partition(const scenario::Fault& fault, NodeId nodes) {
+  const auto named = [](const scenario::Selector& side) {
+    NodeId count = side.count;
+    for (const scenario::NodeRange& range : side.ranges) count += range.last - range.first + 1;
+    return count;
+  };
+  const auto& pairs = fault.get<std::vector<scenario::Sides>>("between");
+  const auto& [a, b] = pairs.front();
+  const bool covers_all = b.kind == scenario::Selector::Kind::all || named(a) + named(b) == nodes;
+  return fault.is("direction", "both") && pairs.size() == 1 && covers_all;
+}
+
+bool has_slow_links(const scenario::Network& network) {
+  const auto is_slow = [](const DurationModel& latency) {
+    return RandomDuration(latency).of(std::uint32_t{1} << 31) > kMostCheckedLatency;  // the median
+  };
+  return (network.latency && is_slow(*network.latency)) ||
+         std::ranges::any_of(network.groups, is_slow, &scenario::LatencyGroup::latency);
+}
+
+}  // namespace
+
+void Unchecked::add(const scenario::Scenario& scenario) {
+  if (scenario.gossip.protocol != "memberlist" || !scenario.programs.command.empty()) return;
+  const auto because = [this](bool holds, const std::string& reason) {
+    if (holds && std::ranges::find(reasons, reason) == reasons.end()) reasons.push_back(reason);
+  };
+  because(
+      worst_loss(scenario, "tcp") > kMostCheckedLoss,
+      fmt::format("loss above {}, where real nodes declare each other dead", format_share(kMostCheckedLoss)));
+  because(worst_loss(scenario, "udp") > kMostCheckedUdpLoss,
+          fmt::format("loss of UDP above {}", format_share(kMostCheckedUdpLoss)));
+  for (const scenario::Fault& fault : scenario.faults)
+    if (fault.effect == scenario::Effect::separates)
+      because(!is_plain_partition(fault, scenario.cluster.nodes),
+              "a partition that does not split all nodes in two");
+    else if (fault.effect == scenario::Effect::stops && !fault.has("rate"))
+      because(fault.has("restart_after"), "nodes that start again");
+    else
+      because(!fault.drops_uniformly(), "faults of kind " + fault.kind);
+  because(scenario.cluster.nodes > kMostCheckedNodes, fmt::format("more than {} nodes", kMostCheckedNodes));
+  because(has_slow_links(scenario.network), "latency above " + format_duration(kMostCheckedLatency));
+  because(scenario.gossip.get<std::uint64_t>("size") > kMostCheckedSize,
+          fmt::format("versions above {} bytes", kMostCheckedSize));
+  command = "hearsay try serf";
+  if (!scenario.written) return;
+  for (const auto& [key, value] : scenario::keys_of(*scenario.written)) {
+    if (key == "gossip.like") {
+      because(value != "serf-lan", "the preset " + value);
+      if (value == "consul") command = "hearsay try consul";
+    } else {
+      because(key.starts_with("gossip.") && key != "gossip.protocol" && key != "gossip.size",
+              "your own " + key);
+    }
+  }
+}
+
+std::string Unchecked::text() const {
+  if (reasons.empty()) return "";
+  return fmt::format(
+      "This built-in protocol was not checked against the real program for: {}. To test the real one: {}",
+      fmt::join(reasons, "; "), command);
+}
+
+Unchecked unchecked(const scenario::Scenario& scenario) {
+  Unchecked found;
+  found.add(scenario);
+  return found;
+}
+
+}  // namespace hearsay::verdict

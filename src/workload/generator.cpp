@@ -1,0 +1,160 @@
+#include "workload/generator.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <variant>
+
+namespace hearsay::workload {
+namespace {
+
+constexpr std::uint64_t kUsualReads = 1'000;  // a read of a set costs as much as all writes before it
+constexpr Duration kLatestRead =
+    2 * kSecond;  // a later one is dropped: unanswered reads must not hold up writes
+
+bool has_jitter(const scenario::Scenario& scenario) {
+  return is_timed(kind_of(scenario), scenario) && !aims_at_writes(scenario);
+}
+
+}  // namespace
+
+bool aims_at_writes(const scenario::Scenario& scenario) {
+  if (scenario.programs.follows) return scenario.programs.follows->is_aimed;
+  return std::ranges::any_of(scenario.faults, [](const scenario::Fault& fault) {
+    return fault.window.at != 0 || fault.window.length != kNever || fault.window.every != 0 ||
+           fault.effect == scenario::Effect::stops;
+  });
+}
+
+Duration idle_time(const scenario::Scenario& scenario) {
+  constexpr Duration kUnit = 5 * kSecond;  // the periods of most timers divide it
+  constexpr Duration kMost = kMinute;
+  constexpr std::uint64_t kGoldenRatio = 0x9E3779B97F4A7C15;
+  const auto within = [&](Duration range) {
+    return static_cast<Duration>(
+        scaled(static_cast<std::uint64_t>(range),
+               static_cast<std::uint32_t>((scenario.seed - 1) * kGoldenRatio >> 32)));
+  };
+  if (const std::optional<DurationModel>& age = scenario.run.age)
+    return age->low + within(age->high - age->low);
+  if (scenario.publish.versions == 0 || !is_timed(kind_of(scenario), scenario)) return 0;
+  const Duration units = has_jitter(scenario) ? 1 : (scenario.publish.interval + kUnit - 1) / kUnit;
+  return within(std::clamp(units * kUnit, kUnit, kMost));
+}
+
+std::vector<NodeId> nodes_with_clients(const scenario::Scenario& scenario) {
+  std::vector<NodeId> all;
+  for (NodeId node = 0; node < std::min(clients_of(scenario), scenario.cluster.nodes); ++node)
+    if (scenario::duties_of(scenario.programs, node).takes_writes) all.push_back(node);
+  return all;
+}
+
+using history::Operation;
+
+Generator::Generator(const scenario::Scenario& scenario, const history::History& history)
+    : scenario_(scenario),
+      history_(history),
+      key_(scenario.seed, "entries"),
+      has_jitter_(has_jitter(scenario)),
+      next_client_(scenario.cluster.nodes),
+      asked_(nodes_with_clients(scenario)),
+      free_(scenario.cluster.nodes),
+      reads_(scenario.clients.reads.value_or(std::min(scenario_.publish.versions, kUsualReads))) {
+  for (std::uint32_t i = 0; i < (scenario.programs.server ? asked_.size() : clients_of(scenario)); ++i)
+    free_[asked_[i % asked_.size()]].push_back(next_client_++);
+  for (std::uint32_t i = 0; i < reads_.size(); ++i)
+    reads_[i] = static_cast<double>(scenario_.publish.versions) * key_.block(i, 1, 0, 0)[0] * 0x1p-32;
+  std::ranges::sort(reads_, std::greater<>());
+}
+
+bool Generator::races_next() const {
+  return scenario::is_map(scenario_) && access_of(scenario_, Version{written_} + 1).races;
+}
+
+/// After how many intervals the next write is due. One that races is due with the one before it.
+double Generator::place_of_write() const {
+  const Slot next = written_ + (races_next() ? 0 : 1);
+  return next - (has_jitter_ ? key_.block(next, 3, 0, 0)[0] * 0x1p-32 : 0);
+}
+
+bool Generator::reads_next() const { return !reads_.empty() && reads_.back() < place_of_write(); }
+
+/// Returns the next operation as the schedule has it, if the run follows one and that is a write.
+const Schedule::Write* Generator::scheduled() const {
+  const std::optional<Schedule>& schedule = scenario_.programs.follows;
+  return schedule && written_ < schedule->writes.size() && !reads_next() ? &schedule->writes[written_]
+                                                                         : nullptr;
+}
+
+Tick Generator::due() const {
+  if (!history_.has_begun() || is_stopped_ || is_paused_ || written_ == scenario_.publish.versions)
+    return kNever;
+  constexpr std::uint32_t kMostLag = 10 * kMillisecond;
+  const Duration lag = races_next() ? key_.block(written_ + 1, 3, 0, 0)[1] % kMostLag : 0;
+  const Tick own = static_cast<Tick>((reads_next() ? reads_.back() : place_of_write()) *
+                                     static_cast<double>(scenario_.publish.interval)) +
+                   std::min(lag, scenario_.publish.interval) + delay_;
+  return scheduled() == nullptr ? own : std::max(own, scheduled()->at);
+}
+
+/// The first place in `asked_` from `first` on whose node is up and has a free client.
+std::optional<NodeId> Generator::free_place(NodeId first) const {
+  for (std::size_t i = 0; i < asked_.size(); ++i)
+    if (const auto place = static_cast<NodeId>((first + i) % asked_.size());
+        !free_[asked_[place]].empty() && history_.takes_writes(asked_[place]))
+      return place;
+  return {};
+}
+
+Tick Generator::next() const {
+  const Tick gives_up = waiting_.empty() ? kNever : waiting_.begin()->second.invoked + kClientWaits;
+  return std::min(gives_up, due() != kNever && free_place(0) ? due() : kNever);
+}
+
+/// A write without an answer may still happen. So Maelstrom replaces its client by a new one.
+void Generator::give_up(Tick now) {
+  while (!waiting_.empty() && waiting_.begin()->second.invoked + kClientWaits <= now) {
+    const Operation open = waiting_.extract(waiting_.begin()).mapped();
+    free_[open.node].push_back(open.writes() ? next_client_++ : open.client);
+  }
+}
+
+std::optional<Operation> Generator::take(Tick now) {
+  give_up(now);
+  while (reads_next() && due() < now - kLatestRead) reads_.pop_back();
+  if (due() > now) return {};
+  const bool reads = reads_next();
+  const Block drawn = reads ? key_.block(static_cast<std::uint32_t>(reads_.size()), 2, 0, 0)
+                            : key_.block(written_ + 1, 0, 0, 0);
+  const auto others = static_cast<NodeId>(std::max<std::size_t>(asked_.size(), 2) - 1);
+  const std::optional<NodeId> place =
+      free_place(scheduled() != nullptr
+                     ? static_cast<NodeId>(std::ranges::find(asked_, scheduled()->node) - asked_.begin())
+                 : races_next() ? last_place_ + (scenario_.programs.owned ? 0 : 1 + drawn[0] % others)
+                                : drawn[0]);
+  if (!place) return {};
+  const NodeId node = asked_[*place];
+  Operation operation = {.function = reads ? Operation::Function::read : Operation::Function::write,
+                         .node = node,
+                         .client = free_[node].front(),
+                         .number = history_.operations() + 1,
+                         .invoked = now};
+  free_[node].pop_front();
+  if (reads) {
+    reads_.pop_back();
+  } else {
+    operation.version = ++written_;
+    operation.value = value_of(kind_of(scenario_), scenario_, operation.version);
+    keys_.give_key(operation, *place);
+    last_place_ = *place;
+  }
+  return waiting_[operation.number] = operation;
+}
+
+void Generator::observe(const history::Record& record) {
+  const auto* operation = std::get_if<Operation>(&record);
+  if (operation != nullptr && operation->result != Operation::Result::open &&
+      waiting_.erase(operation->number) > 0)
+    free_[operation->node].push_back(operation->client);
+}
+
+}  // namespace hearsay::workload

@@ -1,0 +1,116 @@
+#include "workload/last_writes.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+#include <variant>
+
+#include "workload/generator.hpp"
+#include "workload/kinds.hpp"
+#include "workload/map.hpp"
+
+namespace hearsay::workload {
+
+using history::Operation;
+
+LastWrites::LastWrites(const scenario::Scenario& scenario, const history::History& history)
+    : scenario_(scenario),
+      history_(history),
+      asked_(nodes_with_clients(scenario)),
+      nodes_(scenario.cluster.nodes),
+      version_(static_cast<Version>(scenario.publish.versions)) {}
+
+NodeId LastWrites::takers() const {
+  return static_cast<NodeId>(std::ranges::count_if(asked_, [this](NodeId node) { return has_taken(node); }));
+}
+
+/// Returns 0 unless the server is a map. Nodes share a key only if the map has too few. An owner takes
+/// its first key.
+std::uint32_t LastWrites::key_of(NodeId node) const {
+  if (!scenario::is_map(scenario_)) return 0;
+  const auto writer = static_cast<NodeId>(std::ranges::lower_bound(asked_, node) - asked_.begin());
+  return 1 + (scenario_.programs.owned ? writer : node % scenario_.publish.keys);
+}
+
+/// A node may refuse some of its writes, so it gets up to twice as many.
+bool LastWrites::has_too_few(NodeId node) const {
+  const history::Arrivals& arrivals = history_.arrivals();
+  return has_taken(node) && arrivals.taken(node) < arrivals.wanted(node) &&
+         arrivals.sent(node) <= 2 * arrivals.wanted(node);
+}
+
+/// Nodes that share a key would overwrite each other, so they take turns.
+bool LastWrites::repeats(NodeId node) const {
+  return has_too_few(node) && (key_of(node) == 0 || std::ranges::none_of(asked_, [&](NodeId other) {
+                                 return other < node && key_of(other) == key_of(node) &&
+                                        (has_too_few(other) || history_.arrivals().misses_from(other));
+                               }));
+}
+
+bool LastWrites::needs_more() const {
+  return std::ranges::any_of(asked_, [this](NodeId node) { return repeats(node); });
+}
+
+Tick LastWrites::due(NodeId node) const {
+  return history_.is_up(node) && (!has_taken(node) || repeats(node)) ? nodes_[node].due : kNever;
+}
+
+NodeId LastWrites::nodes() const {
+  NodeId count = 0;
+  for (const NodeId node : asked_) count += history_.is_up(node) ? 1 : 0;
+  return count;
+}
+
+Tick LastWrites::next() const {
+  Tick next = kNever;
+  if (history_.phase().phase == history::Phase::after)
+    for (const NodeId node : asked_) next = std::min(next, due(node));
+  return next;
+}
+
+std::optional<Operation> LastWrites::take(Tick now) {
+  if (next() > now) return {};
+  const NodeId node = *std::ranges::find_if(asked_, [&](NodeId each) { return due(each) <= now; });
+  Node& own = nodes_[node];
+  own = {now + kClientWaits + kMillisecond, history_.operations() + 1, own.tries + (own.open == 0 ? 0 : 1)};
+  const Kind& kind = kind_of(scenario_);
+  ++version_;
+  return Operation{.function = Operation::Function::write,
+                   .node = node,
+                   .purpose = history::Purpose::after,
+                   .client = node,
+                   .number = own.open,
+                   .version = version_,
+                   .value = kind.is_sum() ? 1 : value_of(kind, scenario_, version_),
+                   .invoked = now,
+                   .key = key_of(node)};
+}
+
+void LastWrites::observe(const history::Record& record) {
+  const auto* write = std::get_if<Operation>(&record);
+  if (write == nullptr || write->purpose != history::Purpose::after ||
+      write->result == Operation::Result::open)
+    return;
+  Node& own = nodes_[write->node];
+  if (own.open != write->number) return;
+  const std::optional<history::ArrivalWait>& wait = history_.arrivals().wait();
+  const Duration longest = !wait || !has_taken(write->node)
+                               ? kClientWaits
+                               : std::max(kSecond, wait->length / 2 / history::Arrivals::kSample);
+  own.open = 0;
+  // The first few writes follow each other quickly, since most runs need no more. A map may order its values
+  // by whole seconds.
+  constexpr std::uint32_t kQuickWrites = 4;
+  const bool is_quick =
+      ++own.tries < kQuickWrites && write->result == Operation::Result::ok && write->key == 0;
+  own.due = write->completed + (is_quick ? kSecond / 10 : std::min<Duration>(own.tries * kSecond, longest));
+}
+
+std::uint32_t LastWrites::tries() const {
+  std::uint32_t least = std::numeric_limits<std::uint32_t>::max();
+  for (const NodeId node : asked_)
+    if (!has_taken(node) && history_.is_up(node)) least = std::min(least, nodes_[node].tries);
+  return least;
+}
+
+}  // namespace hearsay::workload
